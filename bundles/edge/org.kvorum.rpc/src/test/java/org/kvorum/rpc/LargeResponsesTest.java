@@ -9,21 +9,28 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.rpc.MethodAccess;
+import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
@@ -34,11 +41,15 @@ import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
+import org.kvorum.proto.etcdserverpb.WatchGrpc;
+import org.kvorum.proto.etcdserverpb.WatchRequest;
+import org.kvorum.proto.etcdserverpb.WatchResponse;
 
 /** Long messages over real connections. They are produced only as fast as the client reads. */
 final class LargeResponsesTest {
     private static final int PAIR_BYTES = 100_000;
     private static final String VALUE = "0123456789".repeat(PAIR_BYTES / 10);
+    private static final int EVENTS = 20;
     private static final long WAIT_SECONDS = 120;
 
     private final EdgeFixture fixture = new EdgeFixture();
@@ -104,6 +115,77 @@ final class LargeResponsesTest {
         assertThat(closed.get(WAIT_SECONDS, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.CANCELLED);
     }
 
+    /** There are more of them than threads for one client. */
+    @Test
+    void streamsThatAreNotReadDelayNoOther() throws Exception {
+        var sources = new LinkedBlockingQueue<Source>();
+        serveWatches(sources);
+        var channel = NettyChannelBuilder.forAddress("127.0.0.1", fixture.port)
+                .usePlaintext()
+                .flowControlWindow(64 << 10)
+                .build();
+        var stalled = new ArrayList<Source>();
+        var calls = new ArrayList<ClientCall<WatchRequest, WatchResponse>>();
+        for (int i = 0; i < 33; i++) {
+            var call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            call.start(new ClientCall.Listener<>() {}, new Metadata());
+            call.sendMessage(WatchRequest.getDefaultInstance());
+            calls.add(call);
+            stalled.add(sources.take());
+        }
+
+        var healthy = ClientCalls.blockingServerStreamingCall(
+                channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT), WatchRequest.getDefaultInstance());
+
+        assertThat(healthy.next().getEventsList()).hasSize(EVENTS);
+        assertThat(stalled).as("none had to be aborted").allMatch(source -> source.released.getCount() == 1);
+        calls.forEach(call -> call.cancel("enough", null));
+        for (var source : stalled) {
+            source.released.await();
+        }
+        channel.shutdownNow();
+    }
+
+    @Test
+    void theGatewayJoinsThePiecesOfAStreamedMessage() throws Exception {
+        serveWatches(new LinkedBlockingQueue<>());
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + fixture.port + "/v3/watch"))
+                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                .build();
+        var value = Base64.getEncoder().encodeToString(Bytes.utf8(VALUE).toByteArray());
+        var events = String.join(",", Collections.nCopies(EVENTS, "{\"kv\":{\"value\":\"V\"}}"));
+
+        try (var lines =
+                HttpClient.newHttpClient().send(request, BodyHandlers.ofLines()).body()) {
+            assertThat(lines.findFirst().orElseThrow().replace(value, "V"))
+                    .isEqualTo("{\"result\":{\"events\":[" + events + "]}}");
+        }
+    }
+
+    /** Responds to each watch request with one long message. */
+    private void serveWatches(Queue<Source> sources) {
+        var event = new WireWriter(PAIR_BYTES + 32)
+                .message(11, out -> out.message(2, kv -> kv.string(5, VALUE)))
+                .toBytes();
+        mount(
+                "etcdserverpb.Watch",
+                new RpcMethod.Bidirectional(
+                        "Watch", MethodAccess.EVERYBODY, (context, responses) -> new RequestStream() {
+                            @Override
+                            public void next(Bytes request) {
+                                var source = new Source(EVENTS, event);
+                                LargeMessage.sendPaced(source, responses);
+                                sources.add(source);
+                            }
+
+                            @Override
+                            public void halfClosed() {}
+
+                            @Override
+                            public void cancelled() {}
+                        }));
+    }
+
     @Test
     void aFailureInTheMiddleEndsTheCall() throws Exception {
         var source = serve(300);
@@ -158,12 +240,15 @@ final class LargeResponsesTest {
     }
 
     private void mount(UnaryHandler handler) {
-        var method = new RpcMethod.Unary("Range", MethodAccess.EVERYBODY, handler);
+        mount("etcdserverpb.KV", new RpcMethod.Unary("Range", MethodAccess.EVERYBODY, handler));
+    }
+
+    private void mount(String service, RpcMethod method) {
         // The last mounted service is used.
         fixture.mounts.mount(new RpcService() {
             @Override
             public String name() {
-                return "etcdserverpb.KV";
+                return service;
             }
 
             @Override
@@ -174,15 +259,22 @@ final class LargeResponsesTest {
     }
 
     private static final class Source implements LargeMessage {
-        private final Bytes pair = new WireWriter(PAIR_BYTES + 16)
-                .message(2, kv -> kv.string(5, VALUE))
-                .toBytes();
+        private final Bytes pair;
         private final int pairs;
         private final AtomicLong produced = new AtomicLong();
         private final CountDownLatch released = new CountDownLatch(1);
         private int failAt = -1;
 
         Source(int pairs) {
+            this(
+                    pairs,
+                    new WireWriter(PAIR_BYTES + 16)
+                            .message(2, kv -> kv.string(5, VALUE))
+                            .toBytes());
+        }
+
+        Source(int pairs, Bytes pair) {
+            this.pair = pair;
             this.pairs = pairs;
         }
 

@@ -46,7 +46,8 @@ public interface LargeMessage {
     interface PacedReceiver {
         /**
          * Sends a message when there is memory for its parts, and releases it; ends the stream if that fails. Does not
-         * wait for the client. Send nothing else until the message is released and this call has returned.
+         * wait for the client. Send nothing else until the message is released and this call has returned. Its parts
+         * must be whole fields.
          */
         void sendPaced(LargeMessage message);
 

@@ -2,13 +2,14 @@
 package org.kvorum.rpc.gateway;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -17,9 +18,9 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.grpc.Backpressure;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
+import org.kvorum.http.grpc.PacedMessage;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.sockets.UnexpectedErrors;
 
@@ -36,8 +37,8 @@ final class GatewayStream extends GatewayCall
     /** Requests that have arrived before the stream was open; event loop only. */
     private final List<Bytes> early = new ArrayList<>(0);
 
-    /** Created for the first long message. */
-    private volatile @Nullable Backpressure paced;
+    /** Continues the last long message. */
+    private volatile Runnable paced = () -> {};
 
     /** Whether only a part of a line is sent. */
     private boolean inLine;
@@ -164,10 +165,7 @@ final class GatewayStream extends GatewayCall
 
     @Override
     public void ready() {
-        var waiting = paced;
-        if (waiting != null) {
-            waiting.wake();
-        }
+        paced.run();
         var open = requests;
         if (open != null) {
             open.ready();
@@ -203,18 +201,42 @@ final class GatewayStream extends GatewayCall
 
     @Override
     public void sendPaced(LargeMessage message) {
-        var sender = gateway.largeResponses;
-        var backpressure = Objects.requireNonNullElseGet(paced, () -> sender.backpressure(exchange::isReady, this));
-        paced = backpressure;
-        sender.stream(message, this, ready -> write(ready, backpressure), this::abort);
+        var next = new PacedMessage(
+                gateway.largeResponses, message, this, exchange::isReady, new Line(message), this::abort);
+        paced = next.wakeUp();
+        next.start();
     }
 
-    private void write(LargeMessage message, Backpressure backpressure) throws IOException {
-        var out = new PacedOutput(backpressure, this::sendPiece);
-        out.write(Bytes.utf8("{\"result\":").toByteArray());
-        new JsonStream(CodedInputStream.newInstance(new PartsInput(message)), out).write(descriptor.getOutputType());
-        out.write(Bytes.utf8("}\n").toByteArray());
-        out.flush();
+    /** Converts a long message to one line. Its parts must be whole fields. */
+    private final class Line implements PacedMessage.Writer {
+        private static final int PIECE_BYTES = 64 * 1024;
+
+        private final LargeMessage message;
+        private @Nullable FieldDescriptor last;
+
+        Line(LargeMessage message) {
+            this.message = message;
+        }
+
+        @Override
+        public int write(long remaining) throws IOException {
+            var piece = ByteBuffer.allocate((int) Math.min(remaining, Math.max(PIECE_BYTES, message.partBytesMax())));
+            message.read(piece);
+            int bytes = piece.position();
+            if (bytes == 0) {
+                throw new IllegalStateException("a response ends " + remaining + " bytes before its length");
+            }
+            var out = new PacedOutput(null, GatewayStream.this::sendPiece);
+            var json = new JsonStream(CodedInputStream.newInstance(piece.array(), 0, bytes), out);
+            json.text(remaining == message.length() ? "{\"result\":{" : "");
+            last = json.fields(descriptor.getOutputType(), last);
+            if (bytes == remaining) {
+                json.end(last);
+                json.text("}}\n");
+            }
+            out.flush();
+            return bytes;
+        }
     }
 
     private void sendPiece(Bytes piece) {

@@ -37,7 +37,14 @@ final class JsonStream {
     /** Writes the message up to the end of the input or its current limit. */
     void write(Descriptor type) throws IOException {
         text("{");
-        FieldDescriptor before = null;
+        end(fields(type, null));
+        text("}");
+    }
+
+    /** Writes the fields that follow {@code last}, which is {@code null} at first. Returns the new last field. */
+    @Nullable
+    FieldDescriptor fields(Descriptor type, @Nullable FieldDescriptor last) throws IOException {
+        var before = last;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             var field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             if (field == null) {
@@ -57,15 +64,14 @@ final class JsonStream {
             }
             before = field;
         }
-        end(before);
-        text("}");
+        return before;
     }
 
     private static boolean isLong(FieldDescriptor field) {
         return field.getJavaType() == JavaType.MESSAGE || field.getJavaType() == JavaType.BYTE_STRING;
     }
 
-    private void end(@Nullable FieldDescriptor before) throws IOException {
+    void end(@Nullable FieldDescriptor before) throws IOException {
         if (before != null && before.isRepeated()) {
             text("]");
         }
@@ -101,7 +107,7 @@ final class JsonStream {
         return object.substring(1, object.length() - 1);
     }
 
-    private void text(String text) throws IOException {
+    void text(String text) throws IOException {
         out.write(text.getBytes(StandardCharsets.UTF_8));
     }
 }

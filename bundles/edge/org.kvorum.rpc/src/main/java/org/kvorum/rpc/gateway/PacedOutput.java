@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.grpc.Backpressure;
 
@@ -15,12 +16,13 @@ import org.kvorum.http.grpc.Backpressure;
 final class PacedOutput extends OutputStream {
     private static final int PIECE_BYTES = 64 * 1024;
 
-    private final Backpressure backpressure;
+    private final @Nullable Backpressure backpressure;
     private final Consumer<Bytes> pieces;
     private byte[] piece = new byte[PIECE_BYTES];
     private int filled;
 
-    PacedOutput(Backpressure backpressure, Consumer<Bytes> pieces) {
+    /** Creates the output; without {@code backpressure}, it never waits. */
+    PacedOutput(@Nullable Backpressure backpressure, Consumer<Bytes> pieces) {
         this.backpressure = backpressure;
         this.pieces = pieces;
     }
@@ -38,7 +40,9 @@ final class PacedOutput extends OutputStream {
             at += count;
             filled += count;
             if (filled == PIECE_BYTES) {
-                backpressure.awaitReady();
+                if (backpressure != null) {
+                    backpressure.awaitReady();
+                }
                 pieces.accept(Bytes.wrap(piece));
                 piece = new byte[PIECE_BYTES];
                 filled = 0;

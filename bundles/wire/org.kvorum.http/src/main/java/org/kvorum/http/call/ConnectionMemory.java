@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
@@ -146,6 +147,14 @@ public final class ConnectionMemory {
     private boolean hasSlowReaders() {
         synchronized (slowReaders) {
             return !slowReaders.isEmpty() || !closing.isEmpty();
+        }
+    }
+
+    private long unreadBytes() {
+        synchronized (slowReaders) {
+            return Stream.concat(slowReaders.stream(), closing.stream())
+                    .mapToLong(reader -> reader.unread)
+                    .sum();
         }
     }
 
@@ -324,6 +333,18 @@ public final class ConnectionMemory {
                 }
             }
             return true;
+        }
+
+        /**
+         * Returns whether there is memory for a piece of a response that can wait. Such pieces stop at half of the
+         * memory, so that they do not cause a client that reads to be closed. If this client has read its own, closes
+         * the stalled ones. Thread-safe.
+         */
+        public boolean admitsPiece() {
+            if (all.used() <= all.bytesMax() / 2 || unreadBytes() <= all.bytesMax() / 8) {
+                return true;
+            }
+            return unread <= SMALL_BYTES && evict(1, null);
         }
 
         /** Thread-safe. */

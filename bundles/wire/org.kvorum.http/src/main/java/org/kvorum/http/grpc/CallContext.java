@@ -136,6 +136,11 @@ public abstract class CallContext implements RpcContext {
         return open == null || open.hold(bytes);
     }
 
+    /** See {@link ConnectionMemory.Account#admitsPiece}. */
+    final boolean admitsPiece() {
+        return memory == null || memory.admitsPiece();
+    }
+
     /** Like {@link #hold}, but returns the error for the client if there is not enough memory, else {@code null}. */
     public final @Nullable RpcException holdOrRefuse(long bytes) {
         return memory == null || hold(bytes) ? null : memory.refusal();

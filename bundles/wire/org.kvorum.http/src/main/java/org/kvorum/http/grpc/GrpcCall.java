@@ -56,13 +56,21 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
 
     /** Sends a long message as fast as the client reads it. Blocks; fails like {@link Backpressure#awaitReady}. */
     final void write(LargeMessage message, Backpressure backpressure) throws IOException {
-        call.begin(Math.toIntExact(message.length()));
         for (long remaining = message.length(); remaining > 0; ) {
             backpressure.awaitReady();
-            var piece = methods.largeResponses.buffers.next(message, remaining);
-            remaining -= piece.readableBytes();
-            call.part(piece);
+            remaining -= writePiece(message, remaining);
         }
+    }
+
+    /** See {@link PacedMessage.Writer}. */
+    final int writePiece(LargeMessage message, long remaining) {
+        if (remaining == message.length()) {
+            call.begin(Math.toIntExact(remaining));
+        }
+        var piece = methods.largeResponses.buffers.next(message, remaining);
+        int bytes = piece.readableBytes();
+        call.part(piece);
+        return bytes;
     }
 
     /** Counts the end of the call. Returns its duration in nanoseconds. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -32,7 +31,6 @@ public final class LargeMessageSender implements AutoCloseable {
     private static final int THREADS_MAX = 64;
     private static final int WAITING_MAX = 10_000;
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
-    private static final Duration STREAM_WAIT_MAX = Duration.ofMinutes(10);
 
     /** The buffers for all long messages, also for those of streams. */
     final ResponseBuffers buffers;
@@ -67,13 +65,6 @@ public final class LargeMessageSender implements AutoCloseable {
 
         /** Ends the call with an error. */
         void fail(RpcException error);
-    }
-
-    /** Writes one long message of a stream. */
-    @ConsumerType
-    public interface Writer {
-        /** Blocks until the whole message is sent, with {@linkplain #backpressure backpressure}. */
-        void write(LargeMessage message) throws IOException;
     }
 
     /** Creates the budget. */
@@ -116,50 +107,6 @@ public final class LargeMessageSender implements AutoCloseable {
 
     /** Sends a message of any length while it is produced, on another thread. */
     public void stream(LargeMessage message, Sink sink) {
-        stream(message, sink, waitMax);
-    }
-
-    /**
-     * Sends one message of a stream; see {@link LargeMessage.PacedReceiver}. It waits for its turn longer than a
-     * response, because its client would only request it again.
-     *
-     * @param abort ends the stream
-     */
-    public void stream(LargeMessage message, CallContext call, Writer writer, Consumer<RpcException> abort) {
-        stream(message, new StreamSink(call, writer, abort), STREAM_WAIT_MAX);
-    }
-
-    private record StreamSink(CallContext call, Writer writer, Consumer<RpcException> abort) implements Sink {
-        @Override
-        public String owner() {
-            // A client's reads do not wait behind its watches.
-            return "streams of " + call.counted.owner();
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return call.isCancelled();
-        }
-
-        @Override
-        public void stream(LargeMessage message) {
-            try {
-                writer.write(message);
-                call.counted.responded(message.length());
-                call.mounted.metrics().sent(Math.toIntExact(message.length()));
-            } catch (IOException | RuntimeException | LinkageError e) {
-                fail(RpcException.of(e));
-            }
-        }
-
-        @Override
-        public void fail(RpcException error) {
-            CallContext.logDefect(error);
-            abort.accept(LargeMessage.interrupted(error));
-        }
-    }
-
-    private void stream(LargeMessage message, Sink sink, Duration turnTimeout) {
         if (message.length() > Integer.MAX_VALUE) {
             message.release();
             sink.fail(new RpcException(
@@ -168,28 +115,39 @@ public final class LargeMessageSender implements AutoCloseable {
                             + "): paginate with a limit"));
             return;
         }
+        execute(sink.owner(), message, waitMax, sink::isCancelled, () -> send(message, sink), sink::fail);
+    }
+
+    /** Runs a job that reads the message, when there is a thread and memory. Otherwise releases the message. */
+    void execute(
+            String owner,
+            LargeMessage message,
+            Duration turnTimeout,
+            BooleanSupplier cancelled,
+            Runnable job,
+            Consumer<RpcException> rejected) {
         // Decides between sending and rejecting: only one of them can complete it.
         var begun = new CompletableFuture<Void>();
         var unused = begun.whenComplete(UnexpectedErrors.logged((sent, reason) -> {
             if (reason != null) {
                 message.release();
-                sink.fail(reason instanceof RpcException refusal ? refusal : errors.noMemoryForLargeResponses());
+                rejected.accept(reason instanceof RpcException refusal ? refusal : errors.noMemoryForLargeResponses());
             }
         }));
         // A single part may be larger than the budget. It is sent when no other message is.
         int needed = Math.min(kibibytes, kibibytes(STREAM_BYTES + 2 * message.partBytesMax()));
-        if (threads.execute(sink.owner(), needed, () -> streamWithinBudget(message, sink, begun, needed))) {
+        if (threads.execute(owner, needed, () -> runWithinBudget(job, cancelled, begun, needed))) {
             begun.orTimeout(turnTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } else {
             begun.completeExceptionally(errors.noMemoryForLargeResponses());
         }
     }
 
-    private void streamWithinBudget(LargeMessage message, Sink sink, CompletableFuture<Void> begun, int needed) {
+    private void runWithinBudget(Runnable job, BooleanSupplier cancelled, CompletableFuture<Void> begun, int needed) {
         try {
             // A message that waits long lets the others pass from time to time.
             do {
-                if (begun.isDone() || sink.isCancelled()) {
+                if (begun.isDone() || cancelled.getAsBoolean()) {
                     begun.completeExceptionally(errors.noMemoryForLargeResponses());
                     return;
                 }
@@ -198,7 +156,7 @@ public final class LargeMessageSender implements AutoCloseable {
                 producers.acquire();
                 try {
                     if (begun.complete(null)) {
-                        send(message, sink);
+                        job.run();
                     }
                 } finally {
                     producers.release();

@@ -3,7 +3,6 @@ package org.kvorum.http.grpc;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -40,8 +39,8 @@ final class StreamCall extends GrpcCall
     /** The only request, if it is large and not answered yet: the handler may keep it after the client has left. */
     private volatile @Nullable Bytes largeRequest;
 
-    /** Created for the first long message. */
-    private volatile @Nullable Backpressure paced;
+    /** Continues the last long message. */
+    private volatile Runnable paced = () -> {};
 
     private final Object sending = new Object();
     private boolean closed;
@@ -151,10 +150,7 @@ final class StreamCall extends GrpcCall
 
     @Override
     public void onReady() {
-        var waiting = paced;
-        if (waiting != null) {
-            waiting.wake();
-        }
+        paced.run();
         var opened = requests;
         if (opened != null) {
             opened.ready();
@@ -212,10 +208,15 @@ final class StreamCall extends GrpcCall
             LargeMessage.sendWhole(message, this);
             return;
         }
-        var sender = methods.largeResponses;
-        var backpressure = Objects.requireNonNullElseGet(paced, () -> sender.backpressure(call::isReady, this));
-        paced = backpressure;
-        sender.stream(message, this, ready -> write(ready, backpressure), this::abort);
+        var next = new PacedMessage(
+                methods.largeResponses,
+                message,
+                this,
+                call::isReady,
+                remaining -> writePiece(message, remaining),
+                this::abort);
+        paced = next.wakeUp();
+        next.start();
     }
 
     @Override

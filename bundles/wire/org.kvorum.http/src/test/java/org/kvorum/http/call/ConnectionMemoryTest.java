@@ -58,6 +58,22 @@ final class ConnectionMemoryTest {
     }
 
     @Test
+    void piecesWaitForClientsThatReadButNotForStalledOnes() {
+        var healthy = memory.account();
+        assertThat(healthy.use(4 * MIB)).isTrue();
+        assertThat(healthy.admitsPiece()).as("no response would free memory").isTrue();
+
+        var slow = withUnread(2 * MIB);
+        assertThat(healthy.admitsPiece()).isFalse();
+        nanos += 3_000_000_000L;
+        assertThat(memory.account(slow).admitsPiece()).isFalse();
+        assertThat(isOpen(slow)).isTrue();
+
+        assertThat(healthy.admitsPiece()).isTrue();
+        assertThat(isOpen(slow)).isFalse();
+    }
+
+    @Test
     void aResponseEvictsTheClientThatHasReadLeastRecently() {
         var slow = withUnread(3 * MIB);
         var stalled = withUnread(3 * MIB);
