@@ -5,9 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.server.admission.AuthFreshness;
@@ -131,9 +133,17 @@ final class ClusterAssembly {
             runtime.failPoints().reach(FailPoint.BEFORE_PUBLISHING);
             var attributes = new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS));
             // The guard relies on this: a member that is listed as started has an entry of a leader on its disk.
-            return isNew
-                    ? raft.barrier.linearizable().thenCompose(read -> proposer.propose(attributes))
-                    : proposer.propose(attributes);
+            if (!isNew) {
+                return proposer.propose(attributes);
+            }
+            long begunNanos = ticker.nanos();
+            return raft.barrier
+                    .linearizable()
+                    .exceptionallyCompose(failure -> RequestException.failed(
+                            runtime.lifecycle().isStopped()
+                                    ? ErrorCode.STOPPED
+                                    : raft.leadership.timeoutReason(begunNanos)))
+                    .thenCompose(read -> proposer.propose(attributes));
         };
         joining =
                 new Joining(id, options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);
