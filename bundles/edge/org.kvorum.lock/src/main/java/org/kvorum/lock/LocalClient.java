@@ -52,6 +52,14 @@ final class LocalClient {
         return turn;
     }
 
+    /** The further writes are proposed even if the call is canceled. */
+    void beginCleanup() {
+        var counted = call.caller().call();
+        if (counted != null) {
+            counted.beginCleanup();
+        }
+    }
+
     boolean isCancelled() {
         return call.isCancelled();
     }

@@ -20,6 +20,7 @@ public final class ClientCall {
     private volatile @Nullable Receipt receipt;
     private volatile boolean ended;
     private volatile boolean canceled;
+    private volatile boolean cleaningUp;
     private volatile @Nullable Bytes trace;
     private @Nullable Executor loop;
 
@@ -148,6 +149,16 @@ public final class ClientCall {
     /** Records that the client no longer waits for the response. Only for the edge. */
     public void cancel() {
         canceled = true;
+    }
+
+    /** Declares that the further writes of this call undo its earlier ones. A cancellation does not withdraw them. */
+    public void beginCleanup() {
+        cleaningUp = true;
+    }
+
+    /** Returns whether {@link #beginCleanup} was called. */
+    public boolean isCleaningUp() {
+        return cleaningUp;
     }
 
     /** Returns whether {@link #cancel} was called. */

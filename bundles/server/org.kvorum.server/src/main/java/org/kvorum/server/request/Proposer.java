@@ -71,9 +71,8 @@ public record Proposer(
         return future;
     }
 
-    /** What a canceled call still proposes is its cleanup, such as the release of a lock. Basic RPCs have none. */
     private static @Nullable ClientCall unlessCleanup(@Nullable ClientCall call) {
-        return call != null && call.isCanceled() && !call.method().contains("etcdserverpb.") ? null : call;
+        return call == null || call.isCleaningUp() ? null : call;
     }
 
     private Tracer.@Nullable Span span(Caller caller) {
