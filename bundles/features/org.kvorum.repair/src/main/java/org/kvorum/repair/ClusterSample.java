@@ -4,6 +4,7 @@ package org.kvorum.repair;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
@@ -55,11 +56,11 @@ record ClusterSample(
         return connected.contains(id) && (report == null || report.state() == RepairReport.State.HEALTHY);
     }
 
-    /** Returns whether the healthy voters are a quorum without this member. */
-    boolean othersHaveQuorum() {
+    /** Returns whether the voters that pass a test are a quorum without this member. */
+    boolean othersHaveQuorum(LongPredicate counts) {
         return quorum()
                 <= voters().stream()
-                        .filter(voter -> voter.id() != ownId() && isHealthy(voter.id()))
+                        .filter(voter -> voter.id() != ownId() && counts.test(voter.id()))
                         .count();
     }
 }

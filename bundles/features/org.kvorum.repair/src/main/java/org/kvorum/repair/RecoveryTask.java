@@ -39,11 +39,12 @@ final class RecoveryTask implements MaintenanceTask {
 
     @Override
     public void round(ClusterSample now) {
+        var corruption = supervised.corruption();
         // While the others are not a quorum, they need the vote of this member, and could not repair it.
-        if (!now.othersHaveQuorum()) {
+        if (!now.othersHaveQuorum(corruption.isEmpty() ? now::isIntact : now::isHealthy)) {
             return;
         }
-        var corruption = supervised.corruption();
+
         if (corruption.isEmpty()) {
             promoteIfDue(now);
         } else if (!now.isLeader() || TRANSFER_ROUNDS < ++roundsAsLeader) {

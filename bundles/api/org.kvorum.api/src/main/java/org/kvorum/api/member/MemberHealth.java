@@ -14,7 +14,7 @@ import org.kvorum.bytes.Bytes;
  *     or is defragmenting or being repaired
  * @param busy whether its Raft loop has just been late, so that a late probe says nothing about the network
  * @param elections the leaders that it has seen in the last minute, without its first one and those of transfers
- * @param transfers the leadership transfers for links or speed that it has begun in the last day, while it could commit
+ * @param transfers the leadership transfers for links or speed that it has begun in the last day, unless it was cut off
  * @param links by the ID of the peer
  */
 public record MemberHealth(

@@ -47,6 +47,9 @@ public final class LeaderPlacement {
     /** A slow member must not take the leadership back at once for its priority. */
     private static final Backoff COOLDOWN = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(32));
 
+    /** A member that has had to leave so often in a day does not return for its priority. */
+    private static final int FAILED_TERMS_MAX = 3;
+
     private final MemberRuntime runtime;
     private final ConsensusLoop consensus;
     private final EventLog events;
@@ -102,6 +105,7 @@ public final class LeaderPlacement {
     /** Acts on a new view. The time does not include pauses of this member. */
     void round(ClusterHealth view, MemberHealth own, RaftStatus raft, long millis) {
         deferring = millis < cooldownUntilMillis
+                || FAILED_TERMS_MAX <= budget.spentHere()
                 || repairs.get().map(all -> all.reports().get(own.memberId())).stream()
                         .anyMatch(report -> report.state() != RepairReport.State.HEALTHY
                                 || report.maintenance().defragmentation() == Defragmentation.ACTIVE);
@@ -136,9 +140,9 @@ public final class LeaderPlacement {
             return;
         }
         var best = transfers.get(attempts % transfers.size());
-        boolean optional = !view.cannotCommit(own.leader());
+
         if (delay(best.reason(), view, own).toMillis() <= millis - advised.getOrDefault(best, millis)
-                && (!optional || budget.take(best.reason()))) {
+                && budget.take(best.reason(), !view.cannotCommit(own.leader()))) {
             attempts++;
             attemptMillis = millis;
             if (best.reason() == Reason.SPEED) {

@@ -12,8 +12,8 @@ import org.kvorum.raft.RaftStatus;
 import org.kvorum.server.health.PlacementPolicy.Reason;
 
 /**
- * Limits the transfers away from a leader that commits. Each one resets all leases and restarts a snapshot transfer,
- * and the leader's own traffic may be what makes it look bad. Does no I/O. Raft loop.
+ * Limits the transfers away from a leader that reaches a quorum. Each one resets all leases and restarts a snapshot
+ * transfer, and the leader's own traffic may be what makes it look bad. Does no I/O. Raft loop.
  */
 final class TransferBudget {
     /** For the whole cluster. */
@@ -26,6 +26,9 @@ final class TransferBudget {
 
     /** After a transfer that has not helped, the leader must look good for so many election timeouts. */
     private static final int CALM = 120;
+
+    /** A member that never catches up must not keep a bad leader in place. */
+    private static final Duration CATCH_UP_MAX = Duration.ofHours(1);
 
     /** The times of this member's transfers, by term: a retry is not charged again. */
     private final Map<Long, Long> spent = new HashMap<>();
@@ -43,6 +46,9 @@ final class TransferBudget {
 
     /** Rises during a catch-up, and falls as fast after it. */
     private long catchUpMillis;
+
+    /** When that was last 0. */
+    private long caughtUpMillis;
 
     long spentHere() {
         return spent.size();
@@ -69,6 +75,7 @@ final class TransferBudget {
         }
         catchUpMillis = Math.max(
                 0, Math.min(AFTERMATH * timeoutMillis, catchUpMillis + (catchUp ? now - millis : millis - now)));
+        caughtUpMillis = catchUpMillis == 0 ? now : caughtUpMillis;
         millis = now;
     }
 
@@ -79,16 +86,20 @@ final class TransferBudget {
             targets.put(member.memberId(), raft.hardState().commit());
         }
         return !cutOff
-                && !(member.isMeasured() && member.priority() == MemberStatus.CANNOT_LEAD)
+                && (member.priority() != MemberStatus.CANNOT_LEAD
+                        || (peer != null && peer.mode() == PeerStatus.Mode.SNAPSHOT))
                 && (peer == null
                         ? 2 * timeoutMillis < member.progress().lagMillis()
                         : peer.match() < targets.getOrDefault(member.memberId(), 0L));
     }
 
     /** Returns whether a transfer that is due may begin, and charges it. A priority has a backoff of its own. */
-    boolean take(Reason reason) {
-        if (0 < catchUpMillis || reason == Reason.PRIORITY) {
-            return catchUpMillis == 0;
+    boolean take(Reason reason, boolean commits) {
+        if (commits && 0 < catchUpMillis && millis - caughtUpMillis < CATCH_UP_MAX.toMillis()) {
+            return false;
+        }
+        if (reason == Reason.PRIORITY || (reason == Reason.CONNECTIVITY && !commits)) {
+            return true;
         }
         if (reason != Reason.CONNECTIVITY && millis < futileUntilMillis) {
             // The fault has followed the leadership.
