@@ -101,6 +101,9 @@ jobs:
         # One job for each engine and data shape. Further ones are distributed over these jobs.
         shard: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27,
                 28, 29]
+        include:
+          - test: FullHeapTest
+            shard: 0
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:

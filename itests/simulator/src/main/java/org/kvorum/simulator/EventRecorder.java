@@ -33,6 +33,10 @@ final class EventRecorder {
     }
 
     private void hear(Machine machine, long revision, List<KvEvent> events) {
+        if (events.isEmpty()) {
+            // They are only in the store.
+            return;
+        }
         var first = revisions.get(revision);
         if (first == null) {
             revisions.put(revision, new Heard(world.clock().now(), machine.name(), List.copyOf(events)));

@@ -35,10 +35,10 @@ final class HeapLessor implements Lessor {
     private static final int LEASE_BYTES = 160;
 
     /**
-     * The heap size of an attachment, its view of the key, and its map entry. The key's bytes belong to the index. An
-     * expiry cannot be rejected, so it includes the deletion.
+     * The heap size of an attachment, its view of the key, and its map entry. The key's bytes belong to the index. It
+     * is freed when the key is deleted, so it uses the memory that the index has charged for the tombstone.
      */
-    private static final int ATTACHMENT_BYTES = 104 + KvStore.DELETION_BYTES;
+    private static final int ATTACHMENT_BYTES = 104 - KvStore.TOMBSTONE_BYTES;
 
     /** The remaining time of a lease that does not expire: the longest possible duration. */
     private static final long FOREVER_SECONDS = Long.MAX_VALUE / SECOND_NANOS;

@@ -11,9 +11,9 @@ import org.kvorum.bytes.Bytes;
  * exists never changes in place.
  *
  * <p>Most keys of a large store were written only once, or their older changes are compacted. These have a
- * {@link KeyState}, others a {@link KeyHistory}.
+ * {@link KeyState}, others a {@link KeyHistory}. A deletion wraps either in a {@link DeletedKey}.
  */
-abstract sealed class KeyEntry permits KeyState, KeyHistory {
+abstract sealed class KeyEntry permits KeyState, KeyHistory, DeletedKey {
     static final int ARRAY_HEADER_BYTES = 16;
 
     /**
@@ -57,7 +57,22 @@ abstract sealed class KeyEntry permits KeyState, KeyHistory {
     abstract void forEachChange(long revision, Consumer<KeyState> receiver);
 
     /** Returns the entry with one more change; it may be this object, changed in place. Writer only. */
-    abstract KeyEntry with(KeyState change);
+    final KeyEntry with(KeyState change) {
+        return isLive() && !change.isLive() ? new DeletedKey(this, change) : appended(change);
+    }
+
+    /** Like {@link #with}, but the result is always a {@link KeyHistory}. */
+    abstract KeyEntry appended(KeyState change);
+
+    /** Counts the puts whose value is no longer the current one. */
+    int oldPuts() {
+        return 0;
+    }
+
+    /** Returns the state after one of the {@link #oldPuts}; 0 is the oldest. */
+    KeyState oldPut(int index) {
+        throw new IndexOutOfBoundsException(index);
+    }
 
     /**
      * Returns the entry after a compaction at the revision: this object if nothing changes, {@code null} if nothing

@@ -137,7 +137,7 @@ final class KeyHistory extends KeyEntry {
     }
 
     @Override
-    KeyEntry with(KeyState change) {
+    KeyEntry appended(KeyState change) {
         int position = position(end);
         long after = append(position >>> SIZE_BITS, position & SIZE_MASK, change);
         if (change.isLive() != live) {
@@ -198,7 +198,7 @@ final class KeyHistory extends KeyEntry {
                 + (long) Long.BYTES * chunks[number].length;
     }
 
-    /** Counts the puts whose value is no longer the current one. */
+    @Override
     int oldPuts() {
         int last = position(end);
         int puts = 0;
@@ -210,7 +210,7 @@ final class KeyHistory extends KeyEntry {
         return live ? puts - 1 : puts;
     }
 
-    /** Returns the state after one of the {@link #oldPuts}; 0 is the oldest. */
+    @Override
     KeyState oldPut(int index) {
         int last = position(end);
         int puts = 0;

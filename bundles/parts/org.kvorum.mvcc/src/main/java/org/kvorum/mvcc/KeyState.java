@@ -130,7 +130,7 @@ sealed class KeyState extends KeyEntry {
     }
 
     @Override
-    final KeyEntry with(KeyState change) {
+    final KeyEntry appended(KeyState change) {
         return new KeyHistory(this, change);
     }
 

@@ -2,6 +2,7 @@
 package org.kvorum.mvcc;
 
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -10,7 +11,7 @@ import org.kvorum.bytes.Bytes;
  * value of an existing key changes only its entry. One thread.
  */
 final class KeyTree {
-    /** {@link org.kvorum.api.kv.KvStore#DELETION_BYTES} is enough for keys up to this length. */
+    /** The key length that {@link org.kvorum.spi.storage.Store#memoryBytesPerWrite} includes. */
     private static final int SHORT_KEY_BYTES = 64;
 
     private static final int FANOUT = IndexNode.FANOUT;
@@ -18,7 +19,7 @@ final class KeyTree {
     private IndexNode root;
     private long edit;
     private long bytes;
-    private long longKeyBytes;
+    private long reservedBytes;
 
     /** Creates an empty tree. */
     KeyTree() {
@@ -32,15 +33,16 @@ final class KeyTree {
     }
 
     /**
-     * Returns the heap that a deletion of all keys needs for their length. It copies each key to a record, to an event,
-     * and to a page of the engine.
+     * Returns the memory that is charged in addition to {@link #bytes}: for the deletion of all keys, and for the
+     * copies of long keys in the batch of an engine or in the index of a snapshot. No deletion raises the sum of both.
      */
-    long deletionBytes() {
-        return 3 * longKeyBytes;
+    long reservedBytes() {
+        return reservedBytes;
     }
 
-    private static int excess(int keyLength) {
-        return Math.max(0, keyLength - SHORT_KEY_BYTES);
+    private static long reserved(KeyEntry entry) {
+        long excess = Math.max(0, entry.key().length - SHORT_KEY_BYTES);
+        return entry.isLive() ? KvStore.TOMBSTONE_BYTES + 3 * excess : excess;
     }
 
     /** Returns the root with all changes so far. Later changes may modify it. */
@@ -55,14 +57,14 @@ final class KeyTree {
     }
 
     /**
-     * Adds a change of a key.
+     * Adds a change of a key, and returns its entry.
      *
      * @param entry the current entry of the key, {@code null} if there is none
      */
-    void add(@Nullable KeyEntry entry, KeyState change) {
+    KeyEntry add(@Nullable KeyEntry entry, KeyState change) {
         if (entry == null) {
             insert(change);
-            return;
+            return change;
         }
         long heapBefore = entry.bytes();
         long sizeBefore = entry.liveBytes();
@@ -71,14 +73,16 @@ final class KeyTree {
         if (changed == entry) {
             resize(entry.keyBytes(), entry.liveBytes() - sizeBefore);
         } else {
+            reservedBytes += reserved(changed) - reserved(entry);
             put(changed);
         }
+        return changed;
     }
 
     /** Adds the entry of a key that has none. */
     void insert(KeyEntry entry) {
         bytes += entry.bytes();
-        longKeyBytes += excess(entry.key().length);
+        reservedBytes += reserved(entry);
         put(entry);
     }
 
@@ -114,7 +118,6 @@ final class KeyTree {
     void remove(Bytes key) {
         root = root.editable(edit);
         remove(root, key);
-        longKeyBytes -= excess(key.length());
         while (root instanceof IndexBranch branch && branch.size == 1) {
             root = branch.children[0];
         }
@@ -179,6 +182,7 @@ final class KeyTree {
         if (node instanceof IndexLeaf leaf) {
             int at = leaf.search(key);
             bytes -= leaf.entries[at].bytes();
+            reservedBytes -= reserved(leaf.entries[at]);
             leaf.remove(at);
             return;
         }

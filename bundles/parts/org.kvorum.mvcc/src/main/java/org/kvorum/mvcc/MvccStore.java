@@ -60,6 +60,9 @@ final class MvccStore implements KvStore {
     private volatile PublishedState published;
     private volatile long indexBytes;
 
+    /** The part of {@link #indexBytes} that is allocated. */
+    private volatile long treeBytes;
+
     /** True while the snapshot and the backend belong to different states. */
     private volatile boolean switching;
 
@@ -92,14 +95,20 @@ final class MvccStore implements KvStore {
             restored = Restorer.restore(view, options.indexBytesMax(), options.hints(), backend.foundStamp());
         }
         restored.attach(leases);
-        this.writer = new RevisionWriter(records, leases, restored.tree(), restored.revision(), series, listeners);
+        this.writer = new RevisionWriter(
+                records, leases, restored.tree(), restored.revision(), series, listeners, options.historyBytesMax());
         this.indexCompaction = new IndexCompaction(restored.tree(), series);
         this.compactRevision = restored.compactRevision();
         this.published = new PublishedState(restored.tree().freeze(), restored.revision(), compactRevision);
-        this.indexBytes = writer.indexBytes();
+        measureIndex();
         this.compactor = newCompactor();
         this.hints = newHints(restored);
         resumeCompaction(restored);
+    }
+
+    private void measureIndex() {
+        treeBytes = writer.tree().bytes();
+        indexBytes = treeBytes + writer.tree().reservedBytes();
     }
 
     private IndexHints newHints(Restorer.Restored restored) {
@@ -268,7 +277,7 @@ final class MvccStore implements KvStore {
             failPoints.reach(FailPoint.BEFORE_WRITEBACK_BUF);
             published = new PublishedState(writer.freeze(), writer.revision(), compactRevision);
             failPoints.reach(FailPoint.AFTER_WRITEBACK_BUF);
-            indexBytes = writer.indexBytes();
+            measureIndex();
         }
         hints.published(published, records.writtenBytes());
         if (!unpublishedJobs.isEmpty()) {
@@ -332,7 +341,7 @@ final class MvccStore implements KvStore {
     @Override
     public Successor prepare(StoreView view) {
         // Readers keep using the current index until the new one replaces it.
-        return Restorer.restore(view, options.indexBytesMax() - indexBytes);
+        return Restorer.restore(view, options.indexBytesMax() - treeBytes);
     }
 
     /**
@@ -357,8 +366,9 @@ final class MvccStore implements KvStore {
         } finally {
             switching = false;
         }
-        writer = new RevisionWriter(records, leases, restored.tree(), restored.revision(), series, listeners);
-        indexBytes = writer.indexBytes();
+        writer = new RevisionWriter(
+                records, leases, restored.tree(), restored.revision(), series, listeners, options.historyBytesMax());
+        measureIndex();
         indexCompaction = new IndexCompaction(restored.tree(), series);
         compactor = newCompactor();
         hints = newHints(restored);

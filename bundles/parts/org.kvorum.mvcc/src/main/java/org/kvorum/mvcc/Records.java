@@ -10,6 +10,7 @@ import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * The encoded pairs by revision: a cache in front of the backend. Reads are thread-safe; writes belong to the apply
@@ -89,6 +90,22 @@ final class Records {
                 Bucket.KEY,
                 RevisionKey.encode(entry.mod(), entry.sub(), true),
                 RecordCodec.encodeTombstone(entry.key()));
+    }
+
+    /**
+     * Writes the records of deleted keys, which are in the order of their deletions, without keeping them in memory.
+     */
+    void writeTombstones(KeyEntry[] entries) {
+        for (var entry : entries) {
+            writtenBytes += entry.key().length;
+        }
+        backend.putGenerated(entries.length, index -> {
+            var deletion = entries[index].last();
+            return new WriteBatch.Write(
+                    Bucket.KEY,
+                    RevisionKey.encode(deletion.mod(), deletion.sub(), true),
+                    RecordCodec.encodeTombstone(deletion.key()));
+        });
     }
 
     /**

@@ -88,13 +88,17 @@ final class Restorer {
             return Math.max(scheduled, finished);
         }
 
-        /** Reports the attached keys of all leases that still exist. */
+        /**
+         * Reports the attached keys of all leases that still exist, and frees each entry as the lessor creates its own.
+         */
         void attach(LeaseBook leases) {
-            attached.forEach((key, lease) -> {
-                if (leases.exists(lease)) {
-                    leases.attach(key, lease);
+            for (var entries = attached.entrySet().iterator(); entries.hasNext(); ) {
+                var entry = entries.next();
+                if (leases.exists(entry.getValue())) {
+                    leases.attach(entry.getKey(), entry.getValue());
                 }
-            });
+                entries.remove();
+            }
         }
     }
 

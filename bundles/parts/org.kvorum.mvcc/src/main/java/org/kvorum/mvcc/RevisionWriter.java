@@ -22,15 +22,33 @@ final class RevisionWriter {
     private final KvListeners listeners;
     private final List<Revision> unannounced = new ArrayList<>();
     private final List<KvEvent> events = new ArrayList<>();
+    private final long eventBytesMax;
+
+    /** The size of the events of the open revision. */
+    private long eventBytes;
+
+    /**
+     * The keys that the open revision has deleted after its events reached their limit. Their records are encoded when
+     * they are read, and listeners read the revision from the store.
+     */
+    private final ArrayList<KeyEntry> tombstones = new ArrayList<>();
+
     private long revision;
     private int changes;
     private long unannouncedBytes;
     /** The number of operations since the last revision was closed, including reads. */
     private int operations;
 
-    /** Creates a writer. */
+    /** Creates a writer whose deletions keep events and records in memory only up to the given size. */
     RevisionWriter(
-            Records records, LeaseBook leases, KeyTree tree, long revision, StoreSeries series, KvListeners listeners) {
+            Records records,
+            LeaseBook leases,
+            KeyTree tree,
+            long revision,
+            StoreSeries series,
+            KvListeners listeners,
+            long eventBytesMax) {
+        this.eventBytesMax = eventBytesMax;
         this.listeners = listeners;
         this.series = series;
         this.records = records;
@@ -60,9 +78,8 @@ final class RevisionWriter {
         return tree.root();
     }
 
-    /** Estimates the heap size of the index, with space to delete its long keys. */
-    long indexBytes() {
-        return tree.bytes() + tree.deletionBytes();
+    KeyTree tree() {
+        return tree;
     }
 
     /** Returns the current index as an immutable version. */
@@ -87,6 +104,7 @@ final class RevisionWriter {
 
     private void add(KvEvent event) {
         events.add(event);
+        eventBytes += event.heapBytes();
         unannouncedBytes += event.heapBytes();
     }
 
@@ -162,7 +180,13 @@ final class RevisionWriter {
         if (changes > 0) {
             revision++;
             changes = 0;
-            unannounced.add(new Revision(revision, List.copyOf(events)));
+            unannounced.add(new Revision(revision, tombstones.isEmpty() ? List.copyOf(events) : List.of()));
+            if (!tombstones.isEmpty()) {
+                records.writeTombstones(tombstones.toArray(KeyEntry[]::new));
+                tombstones.clear();
+                tombstones.trimToSize();
+            }
+            eventBytes = 0;
             events.clear();
         }
         return revision;
@@ -180,11 +204,15 @@ final class RevisionWriter {
     private void delete(KeyEntry entry) {
         long main = revision + 1;
         var deleted = KeyState.deleted(entry.key(), main, changes++);
-        tree.add(entry, deleted);
-        records.writeTombstone(deleted);
+        var tombstone = tree.add(entry, deleted);
         var key = deleted.keyBytes();
         attach(key, 0);
-        add(KvEvent.delete(key, main));
+        if (eventBytes <= eventBytesMax) {
+            records.writeTombstone(deleted);
+            add(KvEvent.delete(key, main));
+        } else {
+            tombstones.add(tombstone);
+        }
     }
 
     private void attach(Bytes key, long lease) {

@@ -46,7 +46,7 @@ final class SizeSampler implements IndexNode.Visitor {
 
     private static long guess(KeyEntry entry) {
         long live = entry.liveBytes();
-        return entry instanceof KeyHistory history ? live + history.oldPuts() * Math.max(live, OLD_BYTES_MIN) : live;
+        return live + entry.oldPuts() * Math.max(live, OLD_BYTES_MIN);
     }
 
     @Override
@@ -57,14 +57,14 @@ final class SizeSampler implements IndexNode.Visitor {
         if (0 < picks) {
             sinceLastPick %= distance;
             double weight = (double) picks * distance / guess;
-            long old = entry instanceof KeyHistory history ? oldBytes(history, picks) : 0;
+            long old = oldBytes(entry, picks);
             sample.add(new PrefixSize(
                     entry.keyBytes(), Math.round(weight * (entry.liveBytes() + old)), Math.round(weight * old)));
         }
         return true;
     }
 
-    private long oldBytes(KeyHistory history, long picks) {
+    private long oldBytes(KeyEntry history, long picks) {
         long puts = history.oldPuts();
         long reads = Math.min(Math.min(picks, READS_PER_KEY_MAX), puts);
         long bytes = 0;

@@ -39,6 +39,15 @@ final class Bench {
 
     /** Opens the store. Pairs above {@code pairsBytesMax} are read only when the response is used. */
     Bench(BenchBackend backend, int compactionBatchLimit, long pairsBytesMax, long[] existingLeases) {
+        this(backend, compactionBatchLimit, pairsBytesMax, 16L << 20, existingLeases);
+    }
+
+    Bench(
+            BenchBackend backend,
+            int compactionBatchLimit,
+            long pairsBytesMax,
+            long historyBytesMax,
+            long[] existingLeases) {
         this.backend = backend;
         for (long lease : existingLeases) {
             leases.existing.add(lease);
@@ -51,7 +60,7 @@ final class Bench {
                         Duration.ofMillis(1),
                         Long.MAX_VALUE,
                         40L << 20,
-                        16L << 20,
+                        historyBytesMax,
                         16L << 20,
                         backend.hints),
                 loop,

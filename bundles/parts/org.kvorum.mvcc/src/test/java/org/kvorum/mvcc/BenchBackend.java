@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
@@ -114,6 +115,16 @@ final class BenchBackend implements Backend {
     @Override
     public void put(Bucket bucket, Bytes key, Bytes value) {
         backend.put(bucket, key, value);
+    }
+
+    @Override
+    public void putGenerated(int count, IntFunction<WriteBatch.Write> records) {
+        backend.putGenerated(count, records);
+    }
+
+    @Override
+    public int memoryBytesPerWrite() {
+        return backend.memoryBytesPerWrite();
     }
 
     @Override

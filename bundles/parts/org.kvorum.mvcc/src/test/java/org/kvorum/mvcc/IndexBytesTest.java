@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.bytes.Bytes;
@@ -93,7 +95,39 @@ final class IndexBytesTest {
             bench.store.publish();
             bench.loop.runAll();
         } while (bench.store.isCompactingIndex());
-        assertThat(bench.store.indexBytes()).isCloseTo(66, within(20L));
+        assertThat(bench.store.indexBytes()).isCloseTo(66 + KvStore.TOMBSTONE_BYTES, within(20L));
+    }
+
+    @Test
+    void noDeletionNeedsMoreThanWasCharged() {
+        for (int puts = 1; puts <= 2 * KeyHistory.CHUNK + 1; puts++) {
+            var bench = new Bench();
+            for (int generation = 0; generation < 3; generation++) {
+                for (int i = 0; i < puts; i++) {
+                    bench.store.put(Bench.putOf("key", "value"));
+                }
+                bench.store.publish();
+                long charged = bench.store.indexBytes();
+                bench.store.deleteKeys(List.of(Bench.bytes("key")));
+                bench.store.publish();
+                assertThat(bench.store.indexBytes()).isLessThanOrEqualTo(charged);
+                try (var view = bench.backend.view()) {
+                    assertThat(Restorer.restore(view, charged).tree().bytes()).isEqualTo(bench.store.indexBytes());
+                }
+            }
+        }
+    }
+
+    @Test
+    void aLongKeyIsChargedForItsCopies() {
+        var bench = new Bench();
+        var key = "k".repeat(100_000);
+        bench.store.put(Bench.putOf(key, ""));
+        bench.store.publish();
+        assertThat(bench.store.indexBytes()).isBetween(399_000L, 401_000L);
+        bench.store.deleteKeys(List.of(Bench.bytes(key)));
+        bench.store.publish();
+        assertThat(bench.store.indexBytes()).isBetween(199_000L, 201_000L);
     }
 
     /** Slow clients may keep many of them for a while. */
@@ -126,9 +160,9 @@ final class IndexBytesTest {
         bench.store.publish();
         var unused = bench.backend.commit();
         try (var view = bench.backend.view()) {
-            assertThat(Restorer.restore(view, bench.store.indexBytes()).tree().bytes())
-                    .isEqualTo(bench.store.indexBytes());
-            assertThatThrownBy(() -> Restorer.restore(view, bench.store.indexBytes() - 1))
+            long bytes = bench.store.indexBytes() - 1_000 * KvStore.TOMBSTONE_BYTES;
+            assertThat(Restorer.restore(view, bytes).tree().bytes()).isEqualTo(bytes);
+            assertThatThrownBy(() -> Restorer.restore(view, bytes - 1))
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining("does not fit into the heap");
         }

@@ -58,9 +58,17 @@ final class ModelTest {
             this.model = new Model(bench.leases.existing);
         }
 
-        /** In half of the cases, all responses are read from the store only when they are compared. */
+        /**
+         * In half of the cases, all responses are read from the store only when they are compared. In half, most
+         * deletions count as large.
+         */
         private Bench open(BenchBackend backend) {
-            return new Bench(backend, 1 + random.nextInt(20), random.nextBoolean() ? 0 : 1 << 20, new long[] {7, 8});
+            return new Bench(
+                    backend,
+                    1 + random.nextInt(20),
+                    random.nextBoolean() ? 0 : 1 << 20,
+                    random.nextBoolean() ? 0 : 16 << 20,
+                    new long[] {7, 8});
         }
 
         void step() {

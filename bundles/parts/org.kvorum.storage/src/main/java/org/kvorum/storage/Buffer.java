@@ -3,8 +3,10 @@ package org.kvorum.storage;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
@@ -21,6 +23,9 @@ final class Buffer {
     private final AtomicInteger writesBehind = new AtomicInteger();
     private volatile @Nullable AppliedPosition applied;
     private int sequenceApplied;
+
+    /** By the sequence number of their last record. */
+    private final ConcurrentSkipListMap<Integer, GeneratedRecords> generated = new ConcurrentSkipListMap<>();
 
     /** The first and the last log entry with writes in this buffer; 0 if there are none. */
     private long firstIndex;
@@ -78,6 +83,19 @@ final class Buffer {
         sequence.setRelease(number);
     }
 
+    void write(GeneratedRecords records) {
+        int number = sequence.getPlain() + records.writes().size();
+        generated.put(number, records);
+        sequence.setRelease(number);
+    }
+
+    /** Returns the generated records of a bucket at the sequence number. No other write here has one of their keys. */
+    Collection<GeneratedRecords> generated(Bucket bucket, int upTo) {
+        return generated.isEmpty() || !bucket.equals(Bucket.KEY)
+                ? List.of()
+                : generated.headMap(upTo, true).values();
+    }
+
     void applied(AppliedPosition newest) {
         applied = newest;
         if (!atBoundary()) {
@@ -102,13 +120,21 @@ final class Buffer {
 
     @Nullable
     Bytes get(Bucket bucket, Bytes key, int upTo) {
+        for (var records : generated(bucket, upTo)) {
+            var value = records.get(key);
+            if (value != null) {
+                return value;
+            }
+        }
         var buffer = find(bucket);
         return buffer == null ? null : buffer.get(key, upTo);
     }
 
     List<Source> sources(Bucket bucket, Bytes from, Bytes to, int upTo) {
         var buffer = find(bucket);
-        return buffer == null ? List.of() : buffer.sources(from, to, upTo);
+        var sources = new ArrayList<Source>(buffer == null ? List.of() : buffer.sources(from, to, upTo));
+        generated(bucket, upTo).forEach(records -> sources.add(records.source(from, to)));
+        return sources;
     }
 
     /** Returns the number of writes to {@link Bucket#KEY}. */
@@ -120,10 +146,19 @@ final class Buffer {
     /** Returns by how many bytes {@link Bucket#KEY} grows, as etcd counts them. */
     long keyBytes() {
         var keys = find(Bucket.KEY);
-        return keys == null ? 0 : keys.bytesInRun();
+        long bytes = keys == null ? 0 : keys.bytesInRun();
+        for (var records : generated(Bucket.KEY, Integer.MAX_VALUE)) {
+            bytes += records.bytes();
+        }
+        return bytes;
     }
 
     boolean reachesDownTo(Bucket bucket, Bytes key) {
+        for (var records : generated(bucket, Integer.MAX_VALUE)) {
+            if (records.reachesDownTo(key)) {
+                return true;
+            }
+        }
         var buffer = find(bucket);
         return buffer != null && buffer.reachesDownTo(key);
     }

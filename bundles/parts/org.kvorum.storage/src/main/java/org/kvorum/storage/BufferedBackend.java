@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
@@ -96,6 +97,16 @@ public final class BufferedBackend implements Backend {
     @Override
     public void put(Bucket bucket, Bytes key, Bytes value) {
         buffers.write(bucket, key, value);
+    }
+
+    @Override
+    public void putGenerated(int count, IntFunction<WriteBatch.Write> records) {
+        buffers.write(new GeneratedRecords(count, records));
+    }
+
+    @Override
+    public int memoryBytesPerWrite() {
+        return store.store().memoryBytesPerWrite();
     }
 
     @Override

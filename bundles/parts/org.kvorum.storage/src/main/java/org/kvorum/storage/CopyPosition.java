@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
@@ -98,18 +99,12 @@ final class CopyPosition {
         if (isAtEnd()) {
             return batch;
         }
-        var before = new WriteBatch();
-        for (var write : batch.writes()) {
-            if (isBefore(write.bucket(), write.key())) {
-                var value = write.value();
-                if (value == null) {
-                    before.delete(write.bucket(), write.key());
-                } else {
-                    before.put(write.bucket(), write.key(), value);
-                }
-            }
-        }
-        return before;
+        var writes = batch.writes();
+        var before = IntStream.range(0, writes.size())
+                .filter(index ->
+                        isBefore(writes.get(index).bucket(), writes.get(index).key()))
+                .toArray();
+        return new WriteBatch(before.length, index -> writes.get(before[index]));
     }
 
     private boolean isBefore(Bucket bucket, Bytes key) {

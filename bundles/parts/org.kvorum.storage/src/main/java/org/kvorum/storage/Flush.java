@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
@@ -20,16 +22,25 @@ final class Flush {
     }
 
     /**
-     * Returns the writes of the buffer by bucket and key, then the write-behind batches, then the index and the
-     * counters.
+     * Returns the generated records, then the other writes of the buffer by bucket and key, then the write-behind
+     * batches, then the index and the counters.
      */
     static WriteBatch batch(Buffer buffer, SizeEstimate accounts, StoreView stored, FailPoints failPoints) {
         var flush = new Flush(accounts);
         var applied = buffer.applied();
         SizeEstimate.Lookup inStore = (bucket, key) -> bytes(key, stored.get(bucket, key));
         flush.add(buffer, inStore);
+        var parts = new TreeMap<Integer, List<WriteBatch.Write>>();
+        int generated = 0;
+        for (var records : buffer.generated(Bucket.KEY, Integer.MAX_VALUE)) {
+            parts.put(generated, records.writes());
+            generated += records.writes().size();
+            for (var write : records.writes()) {
+                accounts.put(Bucket.KEY, write.key(), GeneratedRecords.valueOf(write), (bucket, key) -> 0);
+            }
+        }
         if (!buffer.behind().isEmpty()) {
-            var behind = new Buffer(buffer.writes());
+            var behind = new Buffer(buffer.writes() - generated);
             for (var writes : buffer.behind()) {
                 for (var write : writes.writes()) {
                     var value = Objects.requireNonNullElse(write.value(), BucketBuffer.DELETED);
@@ -52,7 +63,14 @@ final class Flush {
             failPoints.reach(FailPoint.COMMIT_AFTER_PRE_COMMIT_HOOK);
         }
         accounts.writeTo(flush.batch, applied);
-        return flush.batch;
+        if (generated == 0) {
+            return flush.batch;
+        }
+        parts.put(generated, flush.batch.writes());
+        return new WriteBatch(generated + flush.batch.size(), index -> {
+            var part = Objects.requireNonNull(parts.floorEntry(index));
+            return part.getValue().get(index - part.getKey());
+        });
     }
 
     private void add(Buffer buffer, SizeEstimate.Lookup old) {

@@ -85,6 +85,13 @@ final class MergedView implements StoreView {
 
     @Override
     public Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
+        var flushing = state.flushing();
+        if (!state.active().generated(Bucket.KEY, upTo).isEmpty()
+                || (flushing != null
+                        && !flushing.generated(Bucket.KEY, Integer.MAX_VALUE).isEmpty())) {
+            // An export keeps all changes in memory.
+            return Optional.empty();
+        }
         var all = new WriteBatch();
         for (var bucket : buckets) {
             try (var source = Merge.of(buffered(bucket, Bytes.EMPTY, Bytes.EMPTY))) {

@@ -42,6 +42,11 @@ final class ReportingStore implements Store {
     }
 
     @Override
+    public int memoryBytesPerWrite() {
+        return store.memoryBytesPerWrite();
+    }
+
+    @Override
     public StoreView view() {
         try {
             return new ReportingView(store.view());

@@ -72,6 +72,13 @@ final class WriteBuffers {
         written(active);
     }
 
+    synchronized void write(GeneratedRecords records) {
+        checkUsable();
+        var active = state.active();
+        active.write(records);
+        written(active);
+    }
+
     /** Buffers writes that belong to no log entry. */
     synchronized CompletableFuture<Void> writeBehind(WriteBatch batch) {
         checkUsable();

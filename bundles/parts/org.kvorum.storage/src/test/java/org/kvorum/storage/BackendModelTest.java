@@ -59,6 +59,9 @@ final class BackendModelTest {
                 for (int i = random.nextInt(12); i >= 0; i--) {
                     write(backend, model, random, entry * 16 + i);
                 }
+                if (entry % 25 == 0) {
+                    generate(backend, model, entry * 16);
+                }
                 backend.applied(entry, 1);
                 if (entry % 100 == 0) {
                     views.add(backend.view());
@@ -212,6 +215,23 @@ final class BackendModelTest {
             var value = Bytes.wrap(new byte[random.nextInt(100)]);
             backend.put(bucket, key, value);
             map(model, bucket).put(key, value);
+        }
+    }
+
+    /** Adds records that lie between the other ones, like the tombstones of a transaction. */
+    private static void generate(BufferedBackend backend, Map<Bucket, NavigableMap<Bytes, Bytes>> model, long first) {
+        var batch = new WriteBatch();
+        for (int i = 0; i < 16; i++) {
+            var key = Bytes.bigEndian(first + i).concat(Bytes.utf8("t"));
+            batch.put(Bucket.KEY, key, key);
+            map(model, Bucket.KEY).put(key, key);
+        }
+        try (var before = backend.view()) {
+            backend.putGenerated(batch.size(), batch.writes()::get);
+            for (var write : batch.writes()) {
+                assertThat(before.get(Bucket.KEY, write.key())).isNull();
+                assertThat(backend.get(Bucket.KEY, write.key())).isEqualTo(write.value());
+            }
         }
     }
 

@@ -147,7 +147,14 @@ final class MemberAssembly {
 
         var admission =
                 new Admission(state.permissions, state.policy, cluster.authFreshness, raft.barrier::linearizable);
-        var writes = new Writes(runtime, data.memberId(), machine, state.quota, proposer, raft.applied::get);
+        var writes = new Writes(
+                runtime,
+                data.memberId(),
+                machine,
+                state.quota,
+                proposer,
+                raft.applied::get,
+                raft.barrier::linearizable);
         dispatcher = new Dispatcher(admission, writes, lifecycle);
         logins = new Logins(
                 machine.auth(),

@@ -88,11 +88,15 @@ final class StateAssembly {
         }
     }
 
-    /** Returns the heap use of the data. It includes the records of an in-memory engine. */
+    /**
+     * Returns the heap use of the data. It includes the records of an in-memory engine, and the engine's memory for a
+     * deletion of all keys.
+     */
     long dataBytesInHeap() {
         var backend = machine.backend();
         return machine.store().indexBytes()
                 + machine.lessor().heapBytes()
+                + machine.store().keys() * backend.memoryBytesPerWrite()
                 + (backend.durable() ? 0 : backend.diskBytes());
     }
 

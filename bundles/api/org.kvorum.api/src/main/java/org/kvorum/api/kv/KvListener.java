@@ -13,8 +13,8 @@ public interface KvListener {
      * block.
      *
      * @param revision the revision
-     * @param events its changes, in order; empty only after {@link KvStore#replaceBy}, if they must be read from the
-     *     store
+     * @param events its changes, in order; empty if they must be read from the store: after a large deletion, or after
+     *     {@link KvStore#replaceBy}
      */
     void changed(long revision, List<KvEvent> events);
 }

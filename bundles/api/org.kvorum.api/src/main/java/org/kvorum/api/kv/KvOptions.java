@@ -12,7 +12,8 @@ import org.kvorum.spi.storage.Hints;
  * @param indexBytesMax the maximum size of the index while it is read from the backend; the store refuses to open
  *     before the heap is full
  * @param cacheBytesMax the maximum size of the pairs that stay in memory after they were read or written
- * @param historyBytesMax the memory for one part of the history; only a single change may exceed it
+ * @param historyBytesMax the memory for one part of the history, and for the events of a deletion; only a single change
+ *     may exceed it
  * @param txnResponseBytesMax the memory for the results of a transaction, above which it gets no further ones
  * @param hints where the store keeps a copy of its index, so that it need not read all values when it is opened
  */

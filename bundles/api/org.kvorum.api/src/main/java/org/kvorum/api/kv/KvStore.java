@@ -181,13 +181,13 @@ public interface KvStore extends AutoCloseable {
     List<PrefixSize> largestPrefixes(int countMax);
 
     /**
-     * The heap that the deletion of one key needs until it is in the storage engine, approximately. {@link #indexBytes}
-     * includes what long keys need beyond this.
+     * The heap that each existing key is charged for its deletion: the tombstone in the index, and the references to it
+     * until it is in the storage engine.
      */
-    int DELETION_BYTES = 512;
+    int TOMBSTONE_BYTES = 48;
 
     /**
-     * Estimates the heap size of the index, with old revisions and with the memory to delete its long keys, at the last
+     * Estimates the heap size of the index, with old revisions and with the memory to delete all keys, at the last
      * {@link #publish()}. Thread-safe.
      */
     long indexBytes();

@@ -3,6 +3,7 @@ package org.kvorum.api.storage;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
@@ -26,6 +27,18 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface Backend extends AutoCloseable {
     /** Writes a record; visible to {@link #get} and new views immediately. */
     void put(Bucket bucket, Bytes key, Bytes value);
+
+    /**
+     * Like {@link #put} for many new records of {@link Bucket#KEY}, which are generated whenever they are read instead
+     * of being kept in memory. Only {@link #writeBehind} may change them later.
+     *
+     * @param count at least 1
+     * @param records returns a record by its index, in key order; thread-safe, and always with the same result
+     */
+    void putGenerated(int count, IntFunction<WriteBatch.Write> records);
+
+    /** Returns the {@link Store#memoryBytesPerWrite} of the current store. */
+    int memoryBytesPerWrite();
 
     /** Deletes a record. */
     void delete(Bucket bucket, Bytes key);

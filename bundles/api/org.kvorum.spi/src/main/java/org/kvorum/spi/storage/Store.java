@@ -53,6 +53,15 @@ public interface Store extends AutoCloseable {
     }
 
     /**
+     * Returns the memory that {@link #write} holds for each record of about 100 bytes until the batch is complete. One
+     * batch may have a record for every key, so the member reserves this for each key. A constant: any thread may call
+     * this, also after {@link #close}.
+     */
+    default int memoryBytesPerWrite() {
+        return 256;
+    }
+
+    /**
      * Returns whether the space of deleted records returns to the disk without {@link #reclaim}. Quota and status then
      * count only the records that exist.
      */

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.spi.storage;
 
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
@@ -23,7 +26,31 @@ public final class WriteBatch {
         }
     }
 
-    private final List<Write> writes = new ArrayList<>();
+    private final List<Write> writes;
+
+    /** Creates an empty batch. */
+    public WriteBatch() {
+        writes = new ArrayList<>();
+    }
+
+    /**
+     * Creates an unmodifiable batch that generates each write whenever it is read, so it may be larger than the heap.
+     *
+     * @param generator returns a write by its index, always with the same result
+     */
+    public WriteBatch(int size, IntFunction<Write> generator) {
+        writes = new AbstractList<>() {
+            @Override
+            public Write get(int index) {
+                return generator.apply(Objects.checkIndex(index, size));
+            }
+
+            @Override
+            public int size() {
+                return size;
+            }
+        };
+    }
 
     /** Adds a put. */
     public WriteBatch put(Bucket bucket, Bytes key, Bytes value) {

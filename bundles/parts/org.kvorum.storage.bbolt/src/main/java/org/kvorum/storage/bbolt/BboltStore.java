@@ -182,6 +182,12 @@ final class BboltStore implements Store {
         }
     }
 
+    /** Each page goes to the file when it is full. */
+    @Override
+    public int memoryBytesPerWrite() {
+        return 0;
+    }
+
     @Override
     public StoreView view() {
         return new BboltView(acquire(), views, usedPages);

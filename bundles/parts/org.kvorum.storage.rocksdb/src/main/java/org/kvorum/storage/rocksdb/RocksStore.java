@@ -87,6 +87,12 @@ final class RocksStore implements Store {
         }
     }
 
+    /** Native memory, for the batch and the write buffer. */
+    @Override
+    public int memoryBytesPerWrite() {
+        return 128;
+    }
+
     @Override
     public StoreView view() {
         return gate.pass("read", () -> {

@@ -37,7 +37,7 @@ public final class Writes {
     private final Quota quota;
     private final Proposer proposer;
     private final LongSupplier appliedIndex;
-    private final Deletions deletions = new Deletions();
+    private final ValueCopies copies;
 
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean voter;
@@ -48,7 +48,9 @@ public final class Writes {
             StateMachine state,
             Quota quota,
             Proposer proposer,
-            LongSupplier appliedIndex) {
+            LongSupplier appliedIndex,
+            Supplier<? extends CompletableFuture<?>> catchUp) {
+        this.copies = new ValueCopies(catchUp);
         this.runtime = runtime;
         this.memberId = memberId;
         this.state = state;
@@ -85,7 +87,7 @@ public final class Writes {
         }
         return command instanceof PutRequest
                 ? proposer.propose(command, caller)
-                : deletions.propose(
+                : copies.propose(
                         command,
                         state.store(),
                         runtime.environment().memory(),

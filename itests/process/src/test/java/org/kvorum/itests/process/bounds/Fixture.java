@@ -190,6 +190,12 @@ final class Fixture implements AutoCloseable {
     /** Kills the member, and starts it with additional flags. */
     void restart(String... flags) throws IOException, InterruptedException {
         requireAlive();
+        crash(flags);
+    }
+
+    /** Like {@link #restart}, but other processes may be stopped. */
+    void crash(String... flags) throws IOException, InterruptedException {
+        assertThat(member().isAlive()).as("the member runs").isTrue();
         reusable = false;
         steps += stepsSoFar();
         member().kill();

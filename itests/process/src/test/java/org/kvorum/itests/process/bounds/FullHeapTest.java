@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.process.bounds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.itests.support.FreePorts;
+import org.kvorum.proto.etcdserverpb.AlarmRequest;
+import org.kvorum.proto.etcdserverpb.AlarmResponse;
+import org.kvorum.proto.etcdserverpb.CompactionRequest;
+import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
+import org.kvorum.proto.etcdserverpb.LeaseRevokeRequest;
+import org.kvorum.proto.etcdserverpb.MemberAddRequest;
+import org.kvorum.proto.etcdserverpb.TxnRequest;
+
+/**
+ * Fills the heap up to {@code NOSPACE} and removes all keys. Then the member restarts, sends a snapshot to a member
+ * that still has the keys, compacts, and accepts writes again. {@code -Dkvorum.cases=REGEX} selects other cases.
+ */
+@Tag("full")
+@Execution(ExecutionMode.SAME_THREAD)
+final class FullHeapTest {
+    private enum Keys {
+        SHORT,
+        LONG,
+        REWRITTEN,
+        LEASED
+    }
+
+    private enum Removal {
+        PREFIX,
+        RANGES,
+        REVOCATION
+    }
+
+    @TestFactory
+    List<DynamicTest> aFullMemberCanBeEmptied(@TempDir Path directory) {
+        var tests = new ArrayList<DynamicTest>();
+        for (var engine : Search.ENGINES) {
+            for (var keys : Keys.values()) {
+                for (var removal : Removal.values()) {
+                    var name = String.join("/", engine, Search.name(keys), Search.name(removal));
+                    if ((removal != Removal.REVOCATION || keys == Keys.LEASED)
+                            && name.matches(System.getProperty("kvorum.cases", "bbolt/short/prefix"))) {
+                        var operation = new Operation(name, (fixture, unused) -> fillAndEmpty(fixture, keys, removal));
+                        tests.add(DynamicTest.dynamicTest(name, () -> run(directory, engine, operation)));
+                    }
+                }
+            }
+        }
+        return tests;
+    }
+
+    private static void run(Path directory, String engine, Operation operation) throws IOException {
+        var oneKey = new Data(Shape.LARGE, 1, 1);
+        try (var fixture =
+                new Fixture(directory, engine, oneKey, "--snapshot-count=100", "--snapshot-catchup-entries=1")) {
+            var test = new Search.Case(operation.name(), operation, Consumers.FAST);
+            System.out.println(test.name() + ": " + fixture.run(test));
+        }
+    }
+
+    private static String fillAndEmpty(Fixture fixture, Keys keys, Removal removal) throws Exception {
+        fill(fixture, keys);
+        long count = Fixture.count(fixture.port());
+        int[] ports = FreePorts.of(2);
+        fixture.call(
+                ApiMethod.MEMBER_ADD,
+                MemberAddRequest.newBuilder().addPeerURLs(Fixture.url(ports[1])).setIsLearner(true));
+        var learner = fixture.join(ports[0], ports[1], ports[1]);
+        fixture.await("the new member", () -> Fixture.isReady(learner));
+        assertThat(Fixture.count(ports[0])).isEqualTo(count);
+        learner.terminate();
+
+        switch (removal) {
+            case PREFIX -> fixture.deleteAll();
+            case RANGES -> deleteRanges(fixture, count);
+            case REVOCATION ->
+                fixture.call(
+                        ApiMethod.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(Data.LEASE));
+        }
+        assertThat(Fixture.count(fixture.port())).isZero();
+        long revision = fixture.revision();
+        // These delete nothing, but lead to a snapshot.
+        deleteRanges(fixture, count);
+        fixture.crash();
+        assertThat(Fixture.count(fixture.port())).isZero();
+        assertThat(fixture.revision()).isEqualTo(revision);
+
+        learner.start();
+        fixture.await("the snapshot", () -> Fixture.count(ports[0]) == 0);
+        assertThat(learner.log()).anyMatch(line -> line.contains("applying snapshot"));
+
+        fixture.call(
+                ApiMethod.COMPACT,
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true));
+        for (var alarm : AlarmResponse.parseFrom(fixture.call(ApiMethod.ALARM, AlarmRequest.newBuilder()))
+                .getAlarmsList()) {
+            fixture.call(
+                    ApiMethod.ALARM,
+                    AlarmRequest.newBuilder()
+                            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                            .setMemberID(alarm.getMemberID())
+                            .setAlarm(alarm.getAlarm()));
+        }
+        return count + " keys";
+    }
+
+    private static void fill(Fixture fixture, Keys keys) throws IOException {
+        var suffix = ByteString.copyFrom(new byte[keys == Keys.LONG ? 1000 : 0]);
+        try (var client = new Grpc(fixture.port())) {
+            for (long round = 0; ; round++) {
+                long first = (keys == Keys.REWRITTEN ? round / 2 : round) * Data.TXN_OPERATIONS_MAX;
+                var request = TxnRequest.newBuilder();
+                for (int i = 0; i < Data.TXN_OPERATIONS_MAX; i++) {
+                    request.addSuccessBuilder()
+                            .getRequestPutBuilder()
+                            .setKey(key(first + i).concat(suffix))
+                            .setLease(keys == Keys.LEASED ? Data.LEASE : 0);
+                }
+                client.call(ApiMethod.TXN, request);
+            }
+        } catch (Responses.Refusal full) {
+            assertThat(full).hasMessageContaining("database space exceeded");
+        }
+    }
+
+    private static void deleteRanges(Fixture fixture, long count) throws IOException {
+        int ranges = 300;
+        try (var client = new Grpc(fixture.port())) {
+            for (int i = 1; i <= ranges; i++) {
+                client.call(
+                        ApiMethod.DELETE_RANGE,
+                        DeleteRangeRequest.newBuilder().setKey(Data.FROM).setRangeEnd(key(count * i / ranges)));
+            }
+        }
+    }
+
+    private static ByteString key(long number) {
+        return ByteString.copyFromUtf8(Data.PREFIX + (1_000_000_000 + number));
+    }
+}
