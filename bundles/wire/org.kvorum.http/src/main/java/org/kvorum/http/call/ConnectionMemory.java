@@ -336,15 +336,14 @@ public final class ConnectionMemory {
         }
 
         /**
-         * Returns whether there is memory for a piece of a response that can wait. Such pieces stop at half of the
-         * memory, so that they do not cause a client that reads to be closed. If this client has read its own, closes
-         * the stalled ones. Thread-safe.
+         * Returns whether there is memory for a piece of a response that can wait. A client that has not read its
+         * earlier ones stops at half of the memory, and any other where large requests do. Thread-safe.
          */
         public boolean admitsPiece() {
             if (all.used() <= all.bytesMax() / 2 || unreadBytes() <= all.bytesMax() / 8) {
                 return true;
             }
-            return unread <= SMALL_BYTES && evict(1, null);
+            return unread <= SMALL_BYTES && !isFullAfterEviction();
         }
 
         /** Thread-safe. */

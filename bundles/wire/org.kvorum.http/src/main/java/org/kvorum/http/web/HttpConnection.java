@@ -312,9 +312,22 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
         @Override
         public void write(HttpObject next) {
             answering = true;
-            var unused = next instanceof HttpResponse
-                    ? ctx.write(next, ctx.voidPromise())
-                    : ctx.writeAndFlush(next, ctx.voidPromise());
+            if (next instanceof HttpResponse) {
+                var unused = ctx.write(next, ctx.voidPromise());
+                return;
+            }
+            // The peer port has no budget for responses.
+            int bytes = next instanceof HttpContent part && memory.loop() != null
+                    ? part.content().readableBytes()
+                    : 0;
+            if (memory.useForResponses(bytes)) {
+                ctx.writeAndFlush(next)
+                        .addListener(written -> memory.useForResponses(-bytes))
+                        .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+            } else {
+                ReferenceCountUtil.release(next);
+                abort();
+            }
         }
 
         @Override

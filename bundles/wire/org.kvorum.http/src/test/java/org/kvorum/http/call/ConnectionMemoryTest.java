@@ -64,6 +64,10 @@ final class ConnectionMemoryTest {
         assertThat(healthy.admitsPiece()).as("no response would free memory").isTrue();
 
         var slow = withUnread(2 * MIB);
+        assertThat(healthy.admitsPiece())
+                .as("a slow client does not keep the free memory")
+                .isTrue();
+        assertThat(pool.take(MIB, Long.MAX_VALUE)).isTrue();
         assertThat(healthy.admitsPiece()).isFalse();
         nanos += 3_000_000_000L;
         assertThat(memory.account(slow).admitsPiece()).isFalse();

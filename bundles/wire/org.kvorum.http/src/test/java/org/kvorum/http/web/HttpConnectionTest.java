@@ -4,6 +4,8 @@ package org.kvorum.http.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpRequest;
@@ -11,8 +13,10 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.call.ServerErrors;
 
@@ -33,6 +37,37 @@ final class HttpConnectionTest {
         waiting.setUserDefinedWritability(1, true);
         channel.runPendingTasks();
         assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void closesAConnectionWhoseUnreadResponseExceedsTheBudget() {
+        for (boolean reads : List.of(true, false)) {
+            var client = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void flush(ChannelHandlerContext ctx) {
+                    if (reads) {
+                        ctx.flush();
+                    }
+                }
+            });
+            var exchanges = new ArrayList<HttpExchange>();
+            client.pipeline()
+                    .addLast(new HttpConnection(
+                            exchange -> {
+                                exchanges.add(exchange);
+                                return HttpBody.IGNORED;
+                            },
+                            memory.account(client)));
+            client.writeInbound(
+                    new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/"),
+                    LastHttpContent.EMPTY_LAST_CONTENT);
+            exchanges.get(0).begin(200, "text/plain");
+            for (int i = 0; i < 40 && client.isOpen(); i++) {
+                exchanges.get(0).part(Bytes.wrap(new byte[64 << 10]));
+                client.runPendingTasks();
+            }
+            assertThat(client.isOpen()).isEqualTo(reads);
+        }
     }
 
     @Test
