@@ -54,8 +54,8 @@ final class SelectedTokens {
         for (int i = 1; i < pairs.length; i++) {
             var pair = pairs[i].split("=", -1);
             if (pair.length != 2 || parsed.putIfAbsent(pair[0], pair[1]) != null) {
-                throw new IllegalArgumentException("invalid option \"" + pairs[i]
-                        + "\" in --auth-token: write each option once, as name=value, separated by commas");
+                throw new IllegalArgumentException("invalid option number " + i
+                        + " in --auth-token: write each option once, as name=value, separated by commas");
             }
         }
         return parsed;

@@ -79,7 +79,10 @@ public final class FlagSyntax {
         try {
             return normalize(setting, text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("invalid value \"" + text + "\" for " + name + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "invalid value \"" + redact(setting, text) + "\" for " + name + ": "
+                            + withoutCredentials(String.valueOf(e.getMessage())),
+                    e);
         }
     }
 
