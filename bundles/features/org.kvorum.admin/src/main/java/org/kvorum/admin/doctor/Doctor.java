@@ -19,6 +19,7 @@ import org.kvorum.admin.BlockingRpc;
 import org.kvorum.admin.diagnosis.ClusterObservations;
 import org.kvorum.admin.diagnosis.Diagnosis;
 import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.admin.diagnosis.Verdict;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.bytes.Bytes;
@@ -181,6 +182,9 @@ public final class Doctor implements AutoCloseable {
                 .flatMap(member -> member.observation().stream())
                 .filter(seen -> !seen.status().learner() && seen.fault().isEmpty())
                 .toList();
+        if (voters.isEmpty() && Diagnosis.of(facts).verdict() == Verdict.HEALTHY) {
+            throw new AdminException("cannot compare hashes: no voting member is reachable; name them in --endpoints");
+        }
         long revision = voters.stream()
                 .mapToLong(seen -> seen.status().revision())
                 .min()
