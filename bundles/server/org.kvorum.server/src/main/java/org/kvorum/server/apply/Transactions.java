@@ -31,7 +31,7 @@ public final class Transactions {
     /** Estimates the work of a read, in keys. Values do not count if they are read only while they are sent. */
     public static long estimateKeys(KvStore store, RangeRequest range) {
         // The lease of a key is in its record, with the value.
-        boolean records = range.sortTarget() == SORT_BY_VALUE || range.keysOnly();
+        boolean records = !range.countOnly() && (range.sortTarget() == SORT_BY_VALUE || range.keysOnly());
         return store.estimateKeys(range) + (records ? valuesAsKeys(store, range.range()) : 0);
     }
 
