@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Snapshot;
@@ -65,6 +66,7 @@ final class StorageAssembly {
                 loops,
                 new SnapshotContext(state.membership(), data.files(), snapshotSender, raft.consensus),
                 runtime::fail);
+        var budget = runtime.environment().memory();
         var engineSwitch = new EngineSwitch(
                 backend,
                 data.files(),
@@ -72,6 +74,8 @@ final class StorageAssembly {
                 new EngineRecord(runtime.environment().disk(), options.ownDirectory()),
                 snapshots,
                 raft.applied::get,
+                () -> (budget.bytes(MemoryBudget.Share.DATA) - budget.dataBytes())
+                        / Math.max(1, state.store().keys()),
                 loops,
                 runtime::fail);
         persistence = new Persistence(

@@ -12,9 +12,16 @@ import org.kvorum.storage.xodus.XodusEngine;
 public final class FailingEngine implements StorageEngine {
     private final StorageEngine engine = new XodusEngine();
     private volatile int batchesMax;
+    private volatile boolean greedy;
 
     public FailingEngine(int batchesMax) {
         this.batchesMax = batchesMax;
+    }
+
+    /** Makes it need more memory for each key than any heap has. */
+    public FailingEngine greedy() {
+        greedy = true;
+        return this;
     }
 
     public void heal() {
@@ -41,6 +48,11 @@ public final class FailingEngine implements StorageEngine {
 
         FailingStore(Store store) {
             super(store);
+        }
+
+        @Override
+        public int memoryBytesPerWrite() {
+            return greedy ? Integer.MAX_VALUE : super.memoryBytesPerWrite();
         }
 
         @Override

@@ -45,6 +45,7 @@ public final class EngineSwitch {
     private final EngineRecord record;
     private final Snapshots snapshots;
     private final LongSupplier appliedIndex;
+    private final LongSupplier spareBytesPerKey;
     private final StateLoops loops;
     private final Consumer<Throwable> failure;
 
@@ -84,6 +85,7 @@ public final class EngineSwitch {
      * Creates an object without a running switch.
      *
      * @param files the files of the member, which a switch updates
+     * @param spareBytesPerKey returns the free part of the data budget, divided by the number of keys
      * @param failure called if it is unknown which engine holds the data
      */
     public EngineSwitch(
@@ -93,6 +95,7 @@ public final class EngineSwitch {
             EngineRecord record,
             Snapshots snapshots,
             LongSupplier appliedIndex,
+            LongSupplier spareBytesPerKey,
             StateLoops loops,
             Consumer<Throwable> failure) {
         this.backend = backend;
@@ -101,6 +104,7 @@ public final class EngineSwitch {
         this.record = record;
         this.snapshots = snapshots;
         this.appliedIndex = appliedIndex;
+        this.spareBytesPerKey = spareBytesPerKey;
         this.loops = loops;
         this.failure = failure;
     }
@@ -263,6 +267,10 @@ public final class EngineSwitch {
             made = null;
         }
         making = false;
+        long extra = (long) store.memoryBytesPerWrite() - backend.memoryBytesPerWrite();
+        if (isRunning(begun) && Math.max(0, spareBytesPerKey.getAsLong()) < extra) {
+            abort("the new engine needs " + extra + " more bytes of heap for each key; raise -Xmx, or delete keys");
+        }
         if (!isRunning(begun)) {
             loops.blocking().execute(() -> discard(target, store));
             return;

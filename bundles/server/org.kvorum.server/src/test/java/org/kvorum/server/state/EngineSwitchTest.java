@@ -79,6 +79,17 @@ final class EngineSwitchTest {
     }
 
     @Test
+    void aSwitchIsRefusedIfTheHeapCouldNotHoldADeletionOfAllKeys() throws Exception {
+        try (var cluster = new LocalCluster(directory).withEngines(new FailingEngine(Integer.MAX_VALUE).greedy())) {
+            var member = cluster.found("m").member("m");
+            putMany(member, 0, 500);
+            assertRefused(
+                    member.maintenance().switchEngine("failing", Caller.process()), "more bytes of heap for each key");
+            put(member, "k", "v");
+        }
+    }
+
+    @Test
     void logCanBeCompactedRepeatedlyDuringASwitch() throws Exception {
         try (var cluster = new LocalCluster(directory)
                 .with("storage-engine", "xodus")
