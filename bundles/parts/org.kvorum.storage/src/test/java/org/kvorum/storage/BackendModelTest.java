@@ -60,7 +60,7 @@ final class BackendModelTest {
                     write(backend, model, random, entry * 16 + i);
                 }
                 if (entry % 25 == 0) {
-                    generate(backend, model, entry * 16);
+                    generate(backend, model, entry * 16L);
                 }
                 backend.applied(entry, 1);
                 if (entry % 100 == 0) {
