@@ -12,12 +12,10 @@ import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.support.Network;
 
-/** Runs {@link Rounds} on a cluster of three, with one fault after the other. */
+/** Runs {@link Rounds} on a cluster, with one fault after the other. */
 final class Chaos {
     /** Few entries are kept for lagging members, so that they need snapshots. */
     static final List<String> FLAGS = List.of("--snapshot-count", "300", "--snapshot-catchup-entries", "50");
-
-    private static final int MEMBERS = 3;
 
     private final Path directory;
     private final long seed;
@@ -40,15 +38,15 @@ final class Chaos {
     }
 
     /** Runs complete rounds for this duration. After a failure, all files stay in the directory. */
-    void run(Duration duration) throws Exception {
+    void run(int members, Duration duration) throws Exception {
         long end = clock.now() + duration.toNanos();
         progress.accept("seed " + seed + ", members' logs and data in " + directory);
         var network = new Network();
         var all = Stream.concat(flags.stream(), Stream.of(MemberProcess.failPointsFlag(directory)))
                 .toArray(String[]::new);
         try (var cluster = MemberProcess.isEtcd()
-                ? KvorumCluster.startOver(network, directory, MEMBERS, all)
-                : KvorumCluster.startWithEngine("xodus", network, directory, MEMBERS, all)) {
+                ? KvorumCluster.startOver(network, directory, members, all)
+                : KvorumCluster.startWithEngine("xodus", network, directory, members, all)) {
             var rounds = new Rounds(cluster, directory, random, LoadClient.Pace.SMALL_VALUES, progress);
             var faults = new Faults(cluster, network, rounds.endpoints(), random, rounds::log);
             do {

@@ -11,11 +11,17 @@ import picocli.CommandLine.Option;
 /** The command {@code itests/process/chaos}. */
 @Command(
         name = "chaos",
-        description = "Runs three members under load and faults, and checks what the clients saw after each round."
+        description = "Runs a cluster under load and faults, and checks what the clients saw after each round."
                 + " KVORUM_PROGRAM names another program to start, such as etcd.")
 final class ChaosCommand extends LongRun {
     @Option(names = "--minutes", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")
     double minutes = 1;
+
+    @Option(names = "--members", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")
+    int members = 3;
+
+    @Option(names = "--tls", description = "Use TLS and client certificates.")
+    boolean tls;
 
     @Option(names = "--round", paramLabel = "SECONDS", description = "Default: ${DEFAULT-VALUE}.")
     long round = 30;
@@ -30,7 +36,8 @@ final class ChaosCommand extends LongRun {
 
     @Override
     void run(Path directory) throws Exception {
+        System.setProperty("kvorum.secure", String.valueOf(tls));
         new Chaos(directory, seed, Duration.ofSeconds(round), List.of(flags.split(" +")), System.out::println)
-                .run(Duration.ofMillis((long) (minutes * 60_000)));
+                .run(members, Duration.ofMillis((long) (minutes * 60_000)));
     }
 }

@@ -22,7 +22,7 @@ class ChaosTest {
         long seed = Long.getLong("kvorum.seed", System.nanoTime() % 1_000_000);
         var directory = Path.of("target", "chaos").toAbsolutePath().resolve("test-" + seed);
         Files.createDirectories(directory);
-        new Chaos(directory, seed, ROUND, Chaos.FLAGS, System.out::println).run(WHOLE);
+        new Chaos(directory, seed, ROUND, Chaos.FLAGS, System.out::println).run(3, WHOLE);
         LongRun.delete(directory);
     }
 }
