@@ -188,6 +188,7 @@ final class LargeRevisionsTest {
     private static final class World {
         final ManualLoop loop = new ManualLoop();
         final List<WatchMessage.Event> history = new ArrayList<>();
+        final TreeMap<Bytes, Bytes> pairs = new TreeMap<>();
         final Random random;
         final KvStore store;
         final LoopWatchHub hub;
@@ -211,9 +212,10 @@ final class LargeRevisionsTest {
                     MEMORY_BYTES,
                     KvOptions.DEFAULT.hints());
             store = new MvccStoreFactory().open(backend, leases, options, loop);
-            var pairs = new TreeMap<Bytes, Bytes>();
-            store.addListener((revision, events) -> events.forEach(event -> history.add(new WatchMessage.Event(
-                    event, event.delete() ? pairs.remove(event.key()) : pairs.put(event.key(), event.keyValue())))));
+            store.addListener((revision, events) -> events.stream()
+                    .filter(event -> !event.delete())
+                    .forEach(event ->
+                            history.add(new WatchMessage.Event(event, pairs.put(event.key(), event.keyValue())))));
             hub = LoopWatchHub.open(
                     store,
                     new WatchOptions(Duration.ofHours(1), FRAGMENT_BYTES, (caller, keys) -> ""),
@@ -287,6 +289,11 @@ final class LargeRevisionsTest {
         }
 
         void delete(int from, int to) {
+            // A listener does not get the events of a large deletion.
+            var deleted = pairs.subMap(key(from), key(to));
+            deleted.forEach((key, pair) ->
+                    history.add(new WatchMessage.Event(KvEvent.delete(key, store.revision() + 1), pair)));
+            deleted.clear();
             store.deleteRange(new DeleteRangeRequest(key(from), key(to), false), false);
             store.publish();
         }

@@ -164,7 +164,7 @@ final class KvorumProtoTest {
                         last_verification_ms: 18 problems: 'p'}
                 health {member_id: 1 cluster_id: 2 term: 3 leader: 4 leader_priority: -1 deferring: true elections: 8
                         last_index: 9 commit_index: 10 lag_ms: 11 commit_wait_ms: 12 write_ms: 13 slow_ms: 14
-                        election_timeout_ms: 15 links {key: 16 value {quality: LOSSY round_trip_ms: 17}}}
+                        election_timeout_ms: 15 transfers: 18 links {key: 16 value {quality: LOSSY round_trip_ms: 17}}}
                 health {busy: true}
                 """.formatted(MEMBER_TEXT, REPORT_TEXT));
     }
