@@ -163,9 +163,20 @@ final class Reshaping {
                         .flatMap(machine -> machine.process().stream())
                         .filter(Reshaping::knowsItself)
                         .allMatch(member -> member.cluster().members().stream()
-                                        .filter(each -> !each.learner() && !world.isRetired(nameOf(each)))
+                                        .filter(each -> !each.learner()
+                                                && !world.isRetired(nameOf(each))
+                                                && !hasAppliedItsRemoval(each, member))
                                         .count()
                                 <= voters(member) / 2);
+    }
+
+    /** After a crash just before its exit, such a member runs again. It refuses its vote if its log is longer. */
+    private boolean hasAppliedItsRemoval(MemberInfo listed, KvorumMember by) {
+        return world.machines().stream()
+                .flatMap(machine -> machine.process().stream())
+                .anyMatch(member -> member.memberId() == listed.id()
+                        && !knowsItself(member)
+                        && by.status().appliedIndex() < member.status().appliedIndex());
     }
 
     /**
