@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 final class Connection implements AutoCloseable {
     private static final int PIECE_BYTES = 256 * 1024;
     private static final int HEADERS_BYTES_MAX = 16 * 1024;
+    private static final byte TLS_HANDSHAKE = 0x16;
     private static final Pattern SENDER = Pattern.compile("(?i)\r\nX-Server-From: *([0-9a-f]+)");
 
     private final Network network;
@@ -76,6 +77,10 @@ final class Connection implements AutoCloseable {
                 var read = new byte[buffer.position() - from];
                 buffer.get(from, read);
                 headers.append(new String(read, ISO_8859_1));
+                if (buffer.get(0) == TLS_HANDSHAKE) {
+                    // The sender stays unknown.
+                    break;
+                }
             }
             var sender = SENDER.matcher(headers);
             if (sender.find()) {

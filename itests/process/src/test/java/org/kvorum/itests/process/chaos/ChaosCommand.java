@@ -20,7 +20,7 @@ final class ChaosCommand extends LongRun {
     @Option(names = "--members", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")
     int members = 3;
 
-    @Option(names = "--tls", description = "Use TLS and client certificates.")
+    @Option(names = "--tls", description = "Use TLS. Faults of single links then have no effect.")
     boolean tls;
 
     @Option(names = "--round", paramLabel = "SECONDS", description = "Default: ${DEFAULT-VALUE}.")
