@@ -51,7 +51,8 @@ final class SimEdge {
                 new GrpcMethods(
                         mounts,
                         gate,
-                        new LargeMessageSender(Integer.MAX_VALUE, MemberGate.ERRORS),
+                        new LargeMessageSender(
+                                Integer.MAX_VALUE, MemberGate.ERRORS, Duration.ofMinutes(1), Runnable::run),
                         environment.ticker()),
                 loop,
                 Long.MAX_VALUE);

@@ -3,10 +3,12 @@ package org.kvorum.http.grpc;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
@@ -69,18 +71,22 @@ public final class LargeMessageSender implements AutoCloseable {
 
     /** Creates the budget. */
     public LargeMessageSender(long bytesMax, ServerErrors errors) {
-        this(bytesMax, errors, WAIT_MAX);
+        this(bytesMax, errors, WAIT_MAX, null);
     }
 
-    /** Creates the budget. Messages that are not sent after {@code waitMax} are rejected. */
-    LargeMessageSender(long bytesMax, ServerErrors errors, Duration waitMax) {
+    /**
+     * Creates the budget. Messages that are not sent after {@code waitMax} are rejected.
+     *
+     * @param executor produces the messages, as in a simulation; {@code null} for threads of its own
+     */
+    public LargeMessageSender(long bytesMax, ServerErrors errors, Duration waitMax, @Nullable Executor executor) {
         this.buffers = new ResponseBuffers(bytesMax);
         this.errors = errors;
         this.waitMax = waitMax;
         this.kibibytes = Math.max(kibibytes(STREAM_BYTES), kibibytes(bytesMax));
         this.free = new Semaphore(kibibytes, true);
         int count = (int) Math.max(THREADS_MIN, Math.min(THREADS_MAX, bytesMax / STREAM_BYTES));
-        this.threads = new SharedThreads("long-answer", count, kibibytes, WAITING_MAX);
+        this.threads = new SharedThreads("long-answer", count, kibibytes, WAITING_MAX, executor);
     }
 
     /** Reserves memory for a message of up to {@link #WHOLE_BYTES_MAX}. Returns whether there was enough. */

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,7 @@ final class SharedThreads implements AutoCloseable {
     private static final int IDLE_SECONDS = 5;
 
     private final ThreadPoolExecutor threads;
+    private final Executor executor;
     private final int waitingMax;
 
     /** The owners with tasks; the next one comes first. */
@@ -37,8 +39,12 @@ final class SharedThreads implements AutoCloseable {
         private long memory;
     }
 
-    /** Creates the object without threads; they start when they are needed, and end when they are idle. */
-    SharedThreads(String name, int count, long memory, int waitingMax) {
+    /**
+     * Creates the object without threads; they start when they are needed, and end when they are idle.
+     *
+     * @param instead runs the tasks in place of these threads
+     */
+    SharedThreads(String name, int count, long memory, int waitingMax, @Nullable Executor instead) {
         this.freeMemory = memory;
         this.free = count;
         this.waitingMax = waitingMax;
@@ -49,6 +55,7 @@ final class SharedThreads implements AutoCloseable {
                     return thread;
                 });
         threads.allowCoreThreadTimeOut(true);
+        this.executor = instead == null ? threads : instead;
     }
 
     /** Returns whether a task is waiting for a thread. */
@@ -79,7 +86,7 @@ final class SharedThreads implements AutoCloseable {
             owner.running++;
             freeMemory -= task.memory();
             owner.memory += task.memory();
-            threads.execute(() -> {
+            executor.execute(() -> {
                 try {
                     task.job().run();
                 } finally {

@@ -18,7 +18,7 @@ import org.kvorum.http.call.ServerErrors;
 /** Long messages that wait for others, whose clients read nothing. */
 final class LargeResponsesWaitTest {
     private final LargeMessageSender answers =
-            new LargeMessageSender(64 << 20, new ServerErrors(""), Duration.ofMillis(200));
+            new LargeMessageSender(64 << 20, new ServerErrors(""), Duration.ofMillis(200), null);
     private volatile boolean reads;
     private long partBytes = 1;
 
