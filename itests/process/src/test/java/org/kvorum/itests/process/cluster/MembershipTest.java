@@ -143,7 +143,13 @@ class MembershipTest {
 
     @Test
     void memberWithoutItsDataCannotRejoinAsNew() throws Exception {
-        var wiped = cluster.anyBut(cluster.awaitLeader());
+        var leader = cluster.awaitLeader();
+        // Another test moves a member, whose flags then contradict each other.
+        var wiped = cluster.alive().stream()
+                .filter(each -> !each.equals(leader)
+                        && each.unit().initialCluster().contains(each.unit().peerUrl()))
+                .findFirst()
+                .orElseThrow();
         wiped.kill();
         wiped.wipe();
         wiped.spawn();
