@@ -35,7 +35,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RESTART_DELAY = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(8);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Run run;
     private final SimNetwork network;
@@ -194,7 +194,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     }
 
     private void retry(String command, Function<KvorumMember, CompletableFuture<?>> request) {
-        for (int second = 0; second < PATIENCE.toSeconds(); second++) {
+        for (int second = 0; second < TIMEOUT.toSeconds(); second++) {
             for (var leader : leaders()) {
                 if (succeeds(request.apply(leader))) {
                     pause(TICK);
@@ -212,7 +212,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
     @Override
     protected void awaitServing(List<Host> members) {
-        if (!await(() -> members.stream().allMatch(host -> serving(host).isPresent()), PATIENCE)) {
+        if (!await(() -> members.stream().allMatch(host -> serving(host).isPresent()), TIMEOUT)) {
             violated("members do not serve after a correct procedure: " + members);
         }
     }
@@ -431,7 +431,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
     /** Returns whether the cluster takes a write. */
     boolean isAvailable() {
-        return await(() -> 1 < serving().size(), PATIENCE) && writes(1);
+        return await(() -> 1 < serving().size(), TIMEOUT) && writes(1);
     }
 
     /** Approves every request for a repair; returns whether that leads to three healthy voters at one revision. */

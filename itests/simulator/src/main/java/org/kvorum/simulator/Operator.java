@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Performs the actions of the operator search on three hosts, which a subclass simulates or runs as processes. An
- * action is a verb, an object and options. itests/README.md lists them.
+ * action is a command, an object and options. itests/README.md lists them.
  *
  * @param <D> a copy of a disk
  */
@@ -155,12 +155,12 @@ public abstract class Operator<D> {
     }
 
     private void change(List<String> words, List<Host> targets) {
-        var verb = words.get(0);
-        switch (verb) {
+        var command = words.get(0);
+        switch (command) {
             case "stop" -> targets.forEach(this::stop);
             case "start" -> targets.forEach(this::start);
             case "restart" -> restart(targets, () -> {});
-            case "earlier", "empty", "other", "original" -> restart(targets, () -> swapDisks(verb, targets));
+            case "earlier", "empty", "other", "original" -> restart(targets, () -> swapDisks(command, targets));
             case "auto-repair" -> restart(targets, () -> targets.forEach(host -> host.autoRepair ^= true));
             case "replace-if-empty" -> targets.forEach(host -> host.replaceIfEmpty ^= true);
             case "cut" -> targets.forEach(host -> host.cut ^= true);
@@ -172,7 +172,7 @@ public abstract class Operator<D> {
                 recovered.forEach(this::start);
                 replace(targets.get(0));
             }
-            default -> throw new IllegalArgumentException("unknown action: " + verb);
+            default -> throw new IllegalArgumentException("unknown action: " + command);
         }
     }
 
