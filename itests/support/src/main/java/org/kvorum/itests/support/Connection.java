@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +25,7 @@ final class Connection implements AutoCloseable {
     private final SocketChannel dialed;
     private final SocketChannel served;
     private final String target;
+    private final AtomicBoolean halfClosed = new AtomicBoolean();
     private volatile String sourceId = "";
 
     private Connection(Network network, SocketChannel dialed, SocketChannel served, String target) {
@@ -108,6 +110,9 @@ final class Connection implements AutoCloseable {
             buffer.clear();
             if (in.read(buffer) < 0) {
                 out.shutdownOutput();
+                if (halfClosed.getAndSet(true)) {
+                    close();
+                }
                 return;
             }
             buffer.flip();
