@@ -146,17 +146,7 @@ public final class HistoryGuard {
         long leader = consensus.view().leader();
         if (!listed && alone && membership.members().size() <= 2) {
             // No member can have been added without this one, so the sender belongs to another history.
-            if (message instanceof Message.Heartbeat heartbeat
-                    && heartbeat.commit() != 0
-                    && !recovered
-                    && leader == memberId
-                    && membership.members().size() == 1
-                    && !membership.isRemoved(message.from())) {
-                runtime.fail(new RestartException(new Corruption(
-                        Corruption.Part.SECOND_CLUSTER,
-                        "this member has started a second cluster: the leader " + Long.toHexString(message.from())
-                                + " expects it as a follower")));
-            }
+
             return false;
         }
         if (leader == memberId) {
@@ -189,7 +179,10 @@ public final class HistoryGuard {
     public List<Message> filter(List<Message> messages) {
         for (int i = 0; i < messages.size(); i++) {
             if (!maySend(messages.get(i))) {
-                return messages.stream().filter(this::maySend).toList();
+                return Stream.concat(
+                                messages.stream().limit(i),
+                                messages.stream().skip(i + 1L).filter(this::maySend))
+                        .toList();
             }
         }
         return messages;
@@ -379,7 +372,11 @@ public final class HistoryGuard {
             }
             // A new log may be that of an emptied member.
             boolean moved = electionsNanos < askedNanos - reachedNanos && (initialIndex == 0 || confirmed);
-            if (connected && !is(State.ACCEPTED) && !is(State.DIVERGED) && (moved || (leaderless && !warned))) {
+            if (connected
+                    && !is(State.ACCEPTED)
+                    && !is(State.UNVERIFIED)
+                    && !is(State.DIVERGED)
+                    && (moved || (leaderless && !warned))) {
                 warned = true;
                 LOG.atWarn()
                         .addKeyValue("remote-peer-id", Long.toHexString(id))
@@ -387,7 +384,7 @@ public final class HistoryGuard {
                         .log("cannot compare the log with a connected peer; " + (moved ? "accepting" : "ignoring")
                                 + " its messages");
                 if (moved) {
-                    enter(PeerHistory.ACCEPTED);
+                    enter(PeerHistory.UNVERIFIED);
                 }
             }
         }

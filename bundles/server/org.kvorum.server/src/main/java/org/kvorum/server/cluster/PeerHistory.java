@@ -14,12 +14,16 @@ import org.kvorum.raft.Message;
  */
 record PeerHistory(State state, long behind, long committed) {
     static final PeerHistory UNCHECKED = new PeerHistory(State.UNCHECKED, 0, 0);
+    static final PeerHistory UNVERIFIED = new PeerHistory(State.UNVERIFIED, 0, 0);
     static final PeerHistory ACCEPTED = new PeerHistory(State.ACCEPTED, 0, 0);
     static final PeerHistory DIVERGED = new PeerHistory(State.DIVERGED, 0, 0);
 
     enum State {
         /** No message passes. */
         UNCHECKED,
+        /** The peer is connected, but unreachable at its URL. All messages pass until a comparison succeeds. */
+        UNVERIFIED,
+
         /** The logs match, or the peer has no digest, like etcd. All messages pass. */
         ACCEPTED,
         /** One log is a prefix of the other. Its member must not lead: it may have been rolled back. */
@@ -67,7 +71,7 @@ record PeerHistory(State state, long behind, long committed) {
      */
     boolean passes(Message message, boolean leaderless) {
         return switch (state) {
-            case ACCEPTED -> true;
+            case ACCEPTED, UNVERIFIED -> true;
             case BEHIND -> !leadsFromBehind(message);
             case UNKNOWN -> message instanceof Message.VoteRequest ? leaderless : !leadsFromBehind(message);
             case UNCHECKED, DIVERGED -> false;

@@ -36,6 +36,9 @@ final class TransferBudget {
     /** The last reported count of each other member, also if it is unreachable now. */
     private final Map<Long, Long> reported = new HashMap<>();
 
+    /** When each member has last reported. A day later, all its transfers have expired. */
+    private final Map<Long, Long> heard = new HashMap<>();
+
     /** The commit index at which each follower has returned or joined. */
     private final Map<Long, Long> targets = new HashMap<>();
 
@@ -59,6 +62,9 @@ final class TransferBudget {
         term = own.term();
         spent.values().removeIf(time -> DAY_MILLIS < now - time);
         reported.keySet().retainAll(view.voters());
+        view.reports().keySet().forEach(id -> heard.put(id, now));
+        heard.values().removeIf(time -> DAY_MILLIS < now - time);
+        reported.keySet().retainAll(heard.keySet());
         targets.keySet().retainAll(raft.peers().keySet());
         boolean catchUp = false;
         for (var other : view.reports().values()) {

@@ -55,6 +55,7 @@ final class PeerHistoryTest {
     @CsvSource(delimiter = '|', textBlock = """
             UNCHECKED | [false, false, false, false]
             ACCEPTED  | [true, true, true, true]
+            UNVERIFIED | [true, true, true, true]
             BEHIND    | [false, true, true, true]
             UNKNOWN   | [false, true, false, true]
             DIVERGED  | [false, false, false, false]
