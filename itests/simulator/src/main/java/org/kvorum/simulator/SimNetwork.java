@@ -54,6 +54,9 @@ final class SimNetwork {
     private boolean reordering;
     private Duration extraDelay = Duration.ZERO;
 
+    /** The status requests between members so far. */
+    long inspections;
+
     SimNetwork(EventLoop loop, LongSupplier nanos, Scenario scenario, Trace trace) {
         this.loop = loop;
         this.nanos = nanos;

@@ -186,6 +186,7 @@ final class SimPeerClient implements PeerClient {
 
     @Override
     public CompletionStage<Inspection> inspect(List<String> urls, Duration timeout) {
+        network.inspections++;
         var report = network.idleAt(urls)
                 .map(idle -> exchange(
                         idle.machine(), idle.loop(), 0, timeout, () -> report(idle), loop().orElseGet(this::ownLoop)))
@@ -227,7 +228,12 @@ final class SimPeerClient implements PeerClient {
                                 timeout,
                                 () -> target.service().health(sender),
                                 loop().orElseThrow())
-                        .thenApply(Optional::of);
+                        .thenApply(health -> {
+                            if (owner != null && health.repair().isPresent()) {
+                                owner.answered(List.of(url), true);
+                            }
+                            return Optional.of(health);
+                        });
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.api.auth.Caller;
@@ -71,6 +72,19 @@ final class ConstantConditionSimTest {
                 .forEach(to -> cluster.network().losePackets(from.name(), to.name(), loss)));
         assertLeaseExpires(cluster, 300, () -> {});
         assertThat(transfers(cluster)).isLessThanOrEqualTo(8);
+    }
+
+    @Test
+    void healthyMembersGetRepairReportsWithoutPolling() {
+        var cluster = new ScriptedCluster(1, 0, true);
+        cluster.runFor(Duration.ofSeconds(10));
+        long before = cluster.network().inspections;
+        cluster.runFor(Duration.ofSeconds(10));
+
+        assertThat(cluster.network().inspections).isEqualTo(before);
+        assertThat(cluster.members())
+                .hasSize(3)
+                .allMatch(member -> member.diagnostics().repairs().reports().size() == 3);
     }
 
     /** The load of a leader fills its uplink, or slows its disk. */

@@ -19,11 +19,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairApproval;
@@ -35,7 +37,11 @@ import org.kvorum.api.telemetry.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects the reports of the other members, and runs each maintenance task of a running member in turn. */
+/**
+ * Runs each maintenance task of a running member in turn. The reports of healthy members come with
+ * {@link ClusterHealth}. It queries the others, such as a member that waits to start and has no probes, and all during
+ * maintenance.
+ */
 final class Supervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
     private static final Duration QUARANTINE_INTERVAL = Duration.ofSeconds(2);
@@ -193,9 +199,16 @@ final class Supervisor {
         var members = member.cluster().members();
         var known = new TreeMap<Long, RepairReport>(Map.of(status.memberId(), report(status, false)));
         var connected = new HashSet<>(Set.of(status.memberId()));
+        var health = member.diagnostics().health();
+        // The order of defragmentations needs reports that are newer than those of the probes.
+        boolean quiet = maintenance.get().equals(MaintenanceStatus.NONE)
+                && SpaceUsage.alarmed(status).isEmpty();
         for (var other : members) {
             if (other.id() != status.memberId()) {
-                ask(other);
+                Optional.ofNullable(health.reports().get(other.id()))
+                        .flatMap(MemberHealth::repair)
+                        .filter(report -> quiet && health.works(other.id()))
+                        .ifPresentOrElse(report -> others.put(other.id(), report), () -> ask(other));
                 Optional.ofNullable(others.get(other.id())).ifPresent(report -> known.put(other.id(), report));
                 if (member.diagnostics().isConnected(other.id())) {
                     connected.add(other.id());
@@ -218,8 +231,7 @@ final class Supervisor {
         show(reports, 0, all);
         show(all, 1, reports);
         reports = all;
-        var working =
-                connected.stream().filter(member.diagnostics().health()::works).collect(Collectors.toSet());
+        var working = connected.stream().filter(health::works).collect(Collectors.toSet());
         var now = new ClusterSample(context.nanos(), status, members, known, connected, working);
         // A new member first applies old lists, which say nothing about the cluster as it is.
         if (members.stream().anyMatch(each -> each.id() == status.memberId())) {

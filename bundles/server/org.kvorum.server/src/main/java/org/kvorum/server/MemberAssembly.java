@@ -3,6 +3,7 @@ package org.kvorum.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -227,6 +228,7 @@ final class MemberAssembly {
     }
 
     private HealthTracker newHealthTracker() {
+        Supplier<Optional<RepairStatus>> repairs = () -> extensions.first(each -> each.status(RepairStatus.class));
         return new HealthTracker(
                 runtime,
                 new HealthTracker.Source(
@@ -238,12 +240,9 @@ final class MemberAssembly {
                         reporter::priority,
                         raft::latency,
                         raft.peers::client,
-                        id -> raft.peers.activeSinceNanos(id).isPresent()),
-                new LeaderPlacement(
-                        runtime,
-                        raft.consensus,
-                        events,
-                        () -> extensions.first(each -> each.status(RepairStatus.class))));
+                        id -> raft.peers.activeSinceNanos(id).isPresent(),
+                        repairs),
+                new LeaderPlacement(runtime, raft.consensus, events, repairs));
     }
 
     private static Extensions openExtensions(

@@ -2,6 +2,7 @@
 package org.kvorum.api.member;
 
 import java.util.Map;
+import java.util.Optional;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -16,6 +17,7 @@ import org.kvorum.bytes.Bytes;
  * @param elections the leaders that it has seen in the last minute, without its first one and those of transfers
  * @param transfers the leadership transfers for links or speed that it has begun in the last day, unless it was cut off
  * @param links by the ID of the peer
+ * @param repair its last report as a healthy member with {@code --auto-repair}
  */
 public record MemberHealth(
         long memberId,
@@ -28,7 +30,8 @@ public record MemberHealth(
         long elections,
         long transfers,
         Progress progress,
-        Map<Long, Link> links) {
+        Map<Long, Link> links,
+        Optional<RepairReport> repair) {
     /** Copies the map. */
     public MemberHealth {
         links = Map.copyOf(links);
@@ -103,7 +106,8 @@ public record MemberHealth(
 
     /** Returns the report for a running member that measures nothing, such as an etcd member. */
     public static MemberHealth unmeasured(long memberId, long clusterId, long priority) {
-        return new MemberHealth(memberId, clusterId, 0, 0, priority, false, false, 0, 0, Progress.UNKNOWN, Map.of());
+        return new MemberHealth(
+                memberId, clusterId, 0, 0, priority, false, false, 0, 0, Progress.UNKNOWN, Map.of(), Optional.empty());
     }
 
     /** Returns whether it is more than {@link #unmeasured}. */

@@ -77,7 +77,18 @@ record ClusterMembers(
                     .ifPresent(links -> reports.putIfAbsent(
                             seen.id(),
                             new MemberHealth(
-                                    seen.id(), 0, 0, 0, 0, false, false, 0, 0, MemberHealth.Progress.UNKNOWN, links)));
+                                    seen.id(),
+                                    0,
+                                    0,
+                                    0,
+                                    0,
+                                    false,
+                                    false,
+                                    0,
+                                    0,
+                                    MemberHealth.Progress.UNKNOWN,
+                                    links,
+                                    Optional.empty())));
         }
         return reports;
     }

@@ -321,7 +321,8 @@ final class Scene {
                 actor.elections,
                 0,
                 progress,
-                links);
+                links,
+                Optional.empty());
     }
 
     private static String url(long id) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,8 @@ import org.kvorum.api.member.MemberHealth.Link;
 import org.kvorum.api.member.MemberHealth.Quality;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
@@ -58,7 +61,8 @@ public final class HealthTracker {
             LongSupplier priority,
             Supplier<WriteLatency> latency,
             Supplier<PeerClient> client,
-            LongPredicate connected) {}
+            LongPredicate connected,
+            Supplier<Optional<RepairStatus>> repairs) {}
 
     private final class Peer {
         final LinkProbes probes = new LinkProbes(tick.toNanos());
@@ -252,6 +256,11 @@ public final class HealthTracker {
                         writes.delay().toMillis(),
                         writes.slowFor().toMillis(),
                         timeoutMillis()),
-                links);
+                links,
+                // The text of a fault could make a small probe larger than a packet.
+                source.repairs()
+                        .get()
+                        .map(status -> status.reports().get(source.memberId()))
+                        .filter(report -> report.state() == RepairReport.State.HEALTHY));
     }
 }

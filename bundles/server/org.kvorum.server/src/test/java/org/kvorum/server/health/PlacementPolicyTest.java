@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -55,7 +56,18 @@ final class PlacementPolicyTest {
                     random.nextInt(10) == 0
                             ? MemberHealth.unmeasured(id, 1, 1)
                             : new MemberHealth(
-                                    id, 1, 1, leader, random.nextInt(4), false, false, 0, 0, progress, links));
+                                    id,
+                                    1,
+                                    1,
+                                    leader,
+                                    random.nextInt(4),
+                                    false,
+                                    false,
+                                    0,
+                                    0,
+                                    progress,
+                                    links,
+                                    Optional.empty()));
         }
         return new ClusterHealth(members, reports);
     }

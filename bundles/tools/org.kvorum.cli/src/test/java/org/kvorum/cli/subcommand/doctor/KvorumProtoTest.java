@@ -150,8 +150,21 @@ final class KvorumProtoTest {
                                 8,
                                 18,
                                 new MemberHealth.Progress(9, 10, 11, 12, 13, 14, 15),
-                                Map.of(16L, new MemberHealth.Link(MemberHealth.Quality.LOSSY, 17))),
-                        new MemberHealth(0, 0, 0, 0, 0, false, true, 0, 0, MemberHealth.Progress.UNKNOWN, Map.of())));
+                                Map.of(16L, new MemberHealth.Link(MemberHealth.Quality.LOSSY, 17)),
+                                Optional.empty()),
+                        new MemberHealth(
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                false,
+                                true,
+                                0,
+                                0,
+                                MemberHealth.Progress.UNKNOWN,
+                                Map.of(),
+                                Optional.of(report("blank", 0)))));
 
         assertSame(inspection, """
                 time_ms: 1 joined: true fault {corrupt: true reason: 'r'} last_index: 17 members %s max_learners: 4
@@ -165,8 +178,8 @@ final class KvorumProtoTest {
                 health {member_id: 1 cluster_id: 2 term: 3 leader: 4 leader_priority: -1 deferring: true elections: 8
                         last_index: 9 commit_index: 10 lag_ms: 11 commit_wait_ms: 12 write_ms: 13 slow_ms: 14
                         election_timeout_ms: 15 transfers: 18 links {key: 16 value {quality: LOSSY round_trip_ms: 17}}}
-                health {busy: true}
-                """.formatted(MEMBER_TEXT, REPORT_TEXT));
+                health {busy: true repair {%s blank: true}}
+                """.formatted(MEMBER_TEXT, REPORT_TEXT, REPORT_TEXT));
     }
 
     @Test
