@@ -342,6 +342,11 @@ final class HeapLessor implements Lessor {
     }
 
     @Override
+    public synchronized long allocatedBytes() {
+        return heapBytes() + (long) KvStore.TOMBSTONE_BYTES * attachments.size();
+    }
+
+    @Override
     public synchronized boolean exists(long lease) {
         return leases.containsKey(lease);
     }

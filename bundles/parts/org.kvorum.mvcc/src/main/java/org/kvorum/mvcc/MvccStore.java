@@ -340,8 +340,8 @@ final class MvccStore implements KvStore {
 
     @Override
     public Successor prepare(StoreView view) {
-        // Readers keep using the current index until the new one replaces it.
-        return Restorer.restore(view, options.indexBytesMax() - treeBytes);
+        // Readers keep using the current index and leases until the new ones replace them.
+        return Restorer.restore(view, options.indexBytesMax() - treeBytes - leases.allocatedBytes());
     }
 
     /**

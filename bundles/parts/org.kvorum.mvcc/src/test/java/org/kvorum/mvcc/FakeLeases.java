@@ -12,6 +12,12 @@ import org.kvorum.bytes.Bytes;
 final class FakeLeases implements LeaseBook {
     final Set<Long> existing = new HashSet<>();
     final Map<Bytes, Long> attached = new HashMap<>();
+    long allocatedBytes;
+
+    @Override
+    public long allocatedBytes() {
+        return allocatedBytes;
+    }
 
     @Override
     public boolean exists(long lease) {

@@ -168,6 +168,19 @@ final class IndexBytesTest {
         }
     }
 
+    @Test
+    void aSuccessorMustFitBesideTheCurrentIndexAndLeases() {
+        var bench = new Bench();
+        bench.put("key", "value");
+        long tree = bench.store.indexBytes() - KvStore.TOMBSTONE_BYTES;
+        try (var view = bench.backend.view()) {
+            bench.leases.allocatedBytes = Long.MAX_VALUE - 2 * tree;
+            assertThat(bench.store.prepare(view)).isNotNull();
+            bench.leases.allocatedBytes++;
+            assertThatThrownBy(() -> bench.store.prepare(view)).hasMessageContaining("restart the member");
+        }
+    }
+
     private static long liveBytes() {
         var runtime = Runtime.getRuntime();
         long least = Long.MAX_VALUE;

@@ -143,7 +143,7 @@ public interface KvStore extends AutoCloseable {
     /**
      * Builds the index of a state that will replace the current one. Blocks. Thread-safe.
      *
-     * @throws org.kvorum.spi.storage.StorageException if both indexes together would exceed
+     * @throws org.kvorum.spi.storage.StorageException if both indexes and the leases together would exceed
      *     {@link KvOptions#indexBytesMax}
      */
     Successor prepare(StoreView view);
@@ -222,5 +222,8 @@ public interface KvStore extends AutoCloseable {
 
         /** Attaches the key to an existing lease and detaches it from any other; 0 only detaches. */
         void attach(Bytes key, long lease);
+
+        /** Estimates the heap size of the leases and of their attached keys. Thread-safe. */
+        long allocatedBytes();
     }
 }

@@ -68,7 +68,7 @@ public interface Lessor extends LeaseView, KvStore.LeaseBook {
      */
     List<LeaseCheckpoint> takeDueCheckpoints(int max);
 
-    /** Estimates the heap size of the leases and of their attached keys. */
+    /** Returns the part of {@link #allocatedBytes()} that the key index has not charged. */
     long heapBytes();
 
     /** The result of a grant. */

@@ -24,9 +24,9 @@ public record HeapUse(MemoryBudget memory) {
 
     /**
      * Returns the largest key index with which a member can start. It is more than the member accepts from clients,
-     * because its heap may have been larger before.
+     * because its heap may have been larger before, and because a snapshot installation needs two indexes.
      */
     static long indexBytesMax(MemoryBudget memory) {
-        return memory.heapBytes() - 2 * memory.bytes(Share.RESERVE);
+        return memory.heapBytes() - memory.bytes(Share.RESERVE) - memory.heapBytes() / 12;
     }
 }

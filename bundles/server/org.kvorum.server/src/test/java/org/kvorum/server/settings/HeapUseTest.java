@@ -24,6 +24,14 @@ class HeapUseTest {
     }
 
     @Test
+    void aSmallHeapHoldsTwoFullStatesDuringASnapshotInstallation() {
+        for (long heap = 40; heap <= 256; heap++) {
+            var small = new MemoryBudget(heap * MIB);
+            assertThat(HeapUse.indexBytesMax(small)).isGreaterThan(2 * new HeapUse(small).limit());
+        }
+    }
+
+    @Test
     void startsWithAllDataThatItHasAccepted() {
         assertThat(HeapUse.indexBytesMax(memory))
                 .isGreaterThan(new HeapUse(memory).limit())

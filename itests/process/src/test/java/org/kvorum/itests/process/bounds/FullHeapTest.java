@@ -82,6 +82,16 @@ final class FullHeapTest {
         fixture.await("the new member", () -> Fixture.isReady(learner));
         assertThat(Fixture.count(ports[0])).isEqualTo(count);
         learner.terminate();
+        if (keys == Keys.LEASED) {
+            // The largest installation: both states are full, and have allocated all that they were charged.
+            deleteRanges(fixture, 0);
+            fixture.crash();
+            learner.start();
+            fixture.await("the full snapshot", () -> learner.log().stream()
+                    .anyMatch(line -> line.contains("applied snapshot")));
+            assertThat(Fixture.count(ports[0])).isEqualTo(Fixture.count(fixture.port()));
+            learner.terminate();
+        }
 
         switch (removal) {
             case PREFIX -> fixture.deleteAll();
