@@ -91,7 +91,8 @@ public final class Writes {
                         command,
                         state.store(),
                         runtime.environment().memory(),
-                        () -> proposer.propose(command, caller));
+                        runtime.options().requestBytesMax(runtime.environment().memory()),
+                        checked -> proposer.propose(checked, caller));
     }
 
     /**
