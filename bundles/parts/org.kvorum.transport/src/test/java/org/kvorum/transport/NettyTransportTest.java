@@ -403,6 +403,48 @@ final class NettyTransportTest {
     }
 
     @Test
+    void appendsWithoutAStreamArriveInOrder() throws IOException {
+        try (var a = Node.patient(0xa, directory);
+                var b = Node.patient(0xb, directory)) {
+            a.transport.addPeer(b.id, List.of(b.url()));
+            var appends = appends(a, b, 60);
+            a.transport.send(appends);
+            Await.until("all are there", () -> count(b, Message.Append.class) == appends.size());
+            assertThat(b.messages).containsExactlyElementsOf(appends);
+        }
+    }
+
+    @Test
+    void appendsThatAStreamHasOvertakenAreNotSent() throws IOException {
+        try (var a = Node.patient(0xa, directory);
+                var b = Node.patient(0xb, directory);
+                var toA = new CuttingProxy(a.port());
+                var toB = new CuttingProxy(b.port())) {
+            var appends = appends(a, b, 100);
+            toB.stall();
+            try {
+                a.transport.addPeer(b.id, List.of(toB.url()));
+                a.transport.send(appends.subList(0, 98));
+                Await.until("they are queued", () -> a.failures.contains(SendFailure.PIPELINE_FULL));
+                b.transport.addPeer(a.id, List.of(toA.url()));
+                sendUntilReceived(a, b, appends.get(98));
+                toA.refuse(true);
+            } finally {
+                toB.letGo();
+            }
+            sendUntilReceived(a, b, appends.get(99));
+            assertThat(b.messages).doesNotContainAnyElementsOf(appends.subList(1, 98));
+        }
+    }
+
+    private static void sendUntilReceived(Node from, Node to, Message message) {
+        Await.until("it arrives", () -> {
+            from.transport.send(List.of(message));
+            return to.messages.contains(message);
+        });
+    }
+
+    @Test
     void reportsAFullPipeline() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);

@@ -31,6 +31,10 @@ public final class Peer {
     private final StreamInlet appendsIn;
     private final StreamInlet messagesIn;
     private final Pipeline pipeline;
+
+    /** Sends one at a time: an append that overtakes another one is rejected, and so are all after it. */
+    private final Pipeline appendPipeline;
+
     private final Prober prober;
     private final Set<SnapshotUpload> uploads = new HashSet<>();
     private @Nullable ScheduledFuture<?> heartbeats;
@@ -48,7 +52,8 @@ public final class Peer {
         this.messages = new StreamOutlet(id, StreamKind.MESSAGE, local, activity);
         this.appendsIn = new StreamInlet(id, StreamKind.APPEND, local, this.urls, activity);
         this.messagesIn = new StreamInlet(id, StreamKind.MESSAGE, local, this.urls, activity);
-        this.pipeline = new Pipeline(id, local, this.urls, activity);
+        this.pipeline = new Pipeline(id, local, this.urls, activity, Pipeline.IN_FLIGHT_MAX);
+        this.appendPipeline = new Pipeline(id, local, this.urls, activity, 1);
         this.prober = new Prober(id, local, this.urls, activity);
     }
 
@@ -114,14 +119,18 @@ public final class Peer {
             }
             timeoutNowTerm = message.term();
         }
-        var offer = message instanceof Message.Append ? appends.offer(message) : StreamOutlet.Offer.DETACHED;
+        boolean append = message instanceof Message.Append;
+        var offer = append ? appends.offer(message) : StreamOutlet.Offer.DETACHED;
         if (offer == StreamOutlet.Offer.DETACHED) {
             offer = messages.offer(message);
         }
         if (offer == StreamOutlet.Offer.FULL) {
             dropped(SendFailure.STREAM_FULL);
-        } else if (offer == StreamOutlet.Offer.DETACHED && !pipeline.offer(message)) {
+        } else if (offer == StreamOutlet.Offer.DETACHED && !(append ? appendPipeline : pipeline).offer(message)) {
             dropped(SendFailure.PIPELINE_FULL);
+        } else if (offer == StreamOutlet.Offer.TAKEN && append) {
+            // This one overtakes them, so Raft sends their entries again.
+            appendPipeline.dropQueued();
         }
     }
 
@@ -161,6 +170,7 @@ public final class Peer {
         appends.close();
         messages.close();
         pipeline.close();
+        appendPipeline.close();
         Set.copyOf(uploads).forEach(SnapshotUpload::close);
         activity.closed();
     }

@@ -30,25 +30,31 @@ final class Pipeline {
     private final PeerUrls urls;
     private final Activity activity;
     private final MessageQueue queue;
+    private final int inFlightMax;
     private int inFlight;
     private String loggedClusterId = "";
     private boolean closed;
 
-    Pipeline(long peerId, TransportContext local, PeerUrls urls, Activity activity) {
+    Pipeline(long peerId, TransportContext local, PeerUrls urls, Activity activity, int inFlightMax) {
         this.peerId = peerId;
         this.local = local;
         this.urls = urls;
         this.activity = activity;
+        this.inFlightMax = inFlightMax;
         this.queue = new MessageQueue(QUEUED_MAX, local.environment().memory());
     }
 
     /** Sends or enqueues a message. Returns {@code false} if the queue is full. */
     boolean offer(Message message) {
-        if (inFlight < IN_FLIGHT_MAX) {
+        if (inFlight < inFlightMax) {
             post(message);
             return true;
         }
         return queue.offer(message);
+    }
+
+    void dropQueued() {
+        queue.clear();
     }
 
     void close() {
