@@ -38,6 +38,7 @@
     <module>distro</module>
     <module>distro/image</module>
     <module>distro/karaf</module>
+    <module>distro/shaded</module>
     <module>itests</module>
   </modules>
 
@@ -665,6 +666,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.8.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -58,6 +58,11 @@
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.embed.shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- One per directory of bundles/; `./mvnw -pl itests/published test -Dkvorum.rewrite` writes them again. -->
       <dependency>
         <groupId>org.kvorum</groupId>

@@ -85,6 +85,12 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.junit</artifactId>
       <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.kvorum</groupId>
+          <artifactId>org.kvorum.embed.shaded</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>

@@ -29,8 +29,19 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.embed</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.junit</artifactId>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.kvorum</groupId>
+          <artifactId>org.kvorum.embed.shaded</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>

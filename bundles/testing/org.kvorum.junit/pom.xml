@@ -16,9 +16,15 @@
   <description>A member or a cluster for JUnit tests</description>
 
   <dependencies>
+    <!-- for the compiler, and for the imports of the bundle and the module; users get the shaded jar -->
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.embed</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.embed.shaded</artifactId>
     </dependency>
     <!-- provided by the project that uses this extension, perhaps in a different version -->
     <dependency>

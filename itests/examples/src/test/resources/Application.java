@@ -13,7 +13,11 @@ import org.kvorum.embed.KvorumServerException;
 /** Embeds a server, and prints what each of its sides answers, or why it does not start. */
 public final class Application {
     public static void main(String[] arguments) throws Exception {
-        try (var server = KvorumServer.start(KvorumConfig.in(Path.of(arguments[0])));
+        var config = KvorumConfig.in(Path.of(arguments[0]))
+                .engine(arguments[1])
+                .peerUrls("https://127.0.0.1:0")
+                .flag("peer-auto-tls", "true");
+        try (var server = KvorumServer.start(config);
                 var client = Client.builder().endpoints(server.clientEndpoint()).build()) {
             client.getKVClient()
                     .put(ByteSequence.from(new byte[] {'a'}), ByteSequence.from(new byte[] {'b'}))
@@ -23,6 +27,10 @@ public final class Application {
             print(HttpRequest.newBuilder(URI.create(url + "/metrics")));
             print(HttpRequest.newBuilder(URI.create(url + "/v3/kv/range"))
                     .POST(HttpRequest.BodyPublishers.ofString("{\"key\": \"YQ==\"}")));
+            print(HttpRequest.newBuilder(URI.create(url + "/v3/auth/user/add"))
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"name\": \"u\", \"password\": \"p\"}")));
+            print(HttpRequest.newBuilder(URI.create(url + "/v3/auth/user/list"))
+                    .POST(HttpRequest.BodyPublishers.ofString("{}")));
         } catch (KvorumServerException refusal) {
             System.out.println(refusal.getMessage());
         }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.jar.Manifest;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Libraries {
     private static final String ADVICE = """
-            Make this the first entry in <dependencyManagement> of your POM, before any other BOM:
+            Replace org.kvorum.embed with org.kvorum.embed.shaded, which needs only SLF4J 2. Or make this the first entry
+            in <dependencyManagement> of your POM, before any other BOM:
               <dependency>
                 <groupId>org.kvorum</groupId>
                 <artifactId>kvorum-bom</artifactId>
@@ -30,6 +32,10 @@ final class Libraries {
               </dependency>
             If your POM or its parent sets the version of one of these libraries, raise it in your POM.
             `mvn dependency:tree -Dverbose` shows where a version comes from.""";
+
+    /** Relocation rewrites these constants, but not {@code libraries.txt}. So a relocated library is not checked. */
+    private static final List<String> PACKAGES =
+            List.of("io.netty.", "com.google.protobuf.", "com.google.gson.", "org.slf4j.");
 
     /** Found once, because the libraries of a class loader stay the same. */
     private static final String OWN_PROBLEMS = problems(Libraries.class.getClassLoader());
@@ -57,7 +63,7 @@ final class Libraries {
         for (var line : lines.subList(1, lines.size())) {
             var words = line.split(" ", -1);
             var problem = new Library(words[0], words[1], words[2], words[3]).problem(loader);
-            if (problem != null) {
+            if (problem != null && PACKAGES.stream().anyMatch(words[3]::startsWith)) {
                 problems.putIfAbsent(words[0], "  " + words[0] + " " + problem + "; Kvorum needs " + words[2]);
             }
         }

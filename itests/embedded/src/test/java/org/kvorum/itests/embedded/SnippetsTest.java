@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** All Java examples on the pages of docs/extend are parts of tests, or of an example that is tested. */
+/** All Java examples in README.md and docs/extend are parts of tests, or of an example that is tested. */
 class SnippetsTest {
     private static final Path ROOT = Path.of("../..");
 
@@ -36,7 +36,9 @@ class SnippetsTest {
     private static Stream<String> snippets() throws IOException {
         String text;
         try (var pages = Files.list(ROOT.resolve("docs/extend"))) {
-            text = pages.sorted().map(SnippetsTest::text).collect(Collectors.joining());
+            text = Stream.concat(Stream.of(ROOT.resolve("README.md")), pages.sorted())
+                    .map(SnippetsTest::text)
+                    .collect(Collectors.joining());
         }
         return BLOCK.matcher(text)
                 .results()

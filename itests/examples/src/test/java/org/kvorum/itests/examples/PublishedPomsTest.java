@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,15 @@ class PublishedPomsTest {
     private static final String SPRING = "<groupId>org.springframework.boot</groupId><artifactId>%s</artifactId>"
             + "<version>" + System.getProperty("spring.boot.version") + "</version>";
 
+    /** Relocates Netty, and does not merge the service files. */
+    private static final String ONE_JAR = """
+            <build><plugins><plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+            <executions><execution><phase>package</phase><goals><goal>shade</goal></goals></execution></executions>
+            <configuration><createDependencyReducedPom>false</createDependencyReducedPom>
+            <relocations><relocation><pattern>io.netty</pattern><shadedPattern>own.io.netty</shadedPattern>
+            </relocation></relocations></configuration></plugin></plugins></build>
+            """;
+
     private static Checkout checkout = new Checkout(Path.of(""));
     private static String bom = "";
 
@@ -34,23 +44,36 @@ class PublishedPomsTest {
         assumeFalse(Checkout.isOffline(), "the projects need libraries that this build does not download");
         var page = Page.of("embedding.md", "xml");
         bom = page.with("kvorum-bom").replaceFirst("(?<=<version>)[^<]+", VERSION);
-        var embed = page.with("org.kvorum.embed");
-        var junit = page.with("org.kvorum.junit");
+        var shaded = page.with("org.kvorum.embed.shaded");
+        var embed = shaded.replace(".shaded", "");
+        var bundles = embed.replace("embed", "client") + embed.replace("embed", "storage.xodus");
         var jetcd = page.with("jetcd-core");
         assertThat(page.blocks())
-                .as("snippets, each of which needs a project here")
+                .as("snippets, each of which needs a project here or in TestDependencyTest")
                 .hasSize(4);
         var parent = "<parent>" + SPRING.formatted("spring-boot-starter-parent") + "<relativePath/></parent>";
         var spring = "<dependency>" + SPRING.formatted("spring-boot-dependencies")
                 + "<type>pom</type><scope>import</scope></dependency>";
-        var versioned = junit.replace("<scope>", "<version>" + VERSION + "</version><scope>");
+
         var projects = Map.of(
-                "jetcd-first", bom + dependencies(jetcd + junit),
-                "jetcd-last", bom + dependencies(junit + jetcd),
-                "spring-parent", parent + bom + dependencies(embed + jetcd),
-                "spring-last", bom.replace("</dependencies>", spring + "</dependencies>") + dependencies(embed + jetcd),
-                "spring-first", bom.replace("<dependencies>", "<dependencies>" + spring) + dependencies(embed + jetcd),
-                "no-bom", dependencies(jetcd + versioned));
+                "jetcd-first",
+                bom + dependencies(jetcd + embed),
+                "jetcd-last",
+                bom + dependencies(embed + jetcd),
+                "spring-parent",
+                parent + bom + dependencies(embed + jetcd),
+                "spring-last",
+                bom.replace("</dependencies>", spring + "</dependencies>") + dependencies(embed + jetcd),
+                "spring-first",
+                bom.replace("<dependencies>", "<dependencies>" + spring) + dependencies(embed + jetcd),
+                "no-bom",
+                dependencies(jetcd + embed),
+                "shaded-last",
+                parent + dependencies(jetcd + bundles + shaded),
+                "shaded-first",
+                dependencies(shaded + bundles + jetcd),
+                "one-jar",
+                bom + dependencies(embed) + ONE_JAR);
 
         checkout = Checkout.named("projects");
         for (var project : projects.entrySet()) {
@@ -75,7 +98,33 @@ class PublishedPomsTest {
     @ParameterizedTest
     @ValueSource(strings = {"jetcd-first", "jetcd-last", "spring-parent", "spring-last"})
     void withTheBomEverySideOfTheServerAnswers(String project) throws IOException, InterruptedException {
-        assertThat(run(project)).contains("\"health\":\"true\"", "etcd_server_has_leader 1", "\"value\":\"Yg==\"");
+        assertAnswers(run(project));
+    }
+
+    /** The application also has the client and an engine, which depend on the original bundles. */
+    @ParameterizedTest
+    @ValueSource(strings = {"shaded-first", "shaded-last"})
+    void theShadedJarNeedsNoBom(String project) throws IOException, InterruptedException {
+        assertAnswers(run(project, "xodus"));
+    }
+
+    @Test
+    void aShadedApplicationRunsOrIsToldToMergeTheServiceFiles() throws IOException, InterruptedException {
+        checkout.run("./mvnw -pl one-jar package");
+        // Only for jetcd.
+        var others = Stream.of(Files.readString(checkout.directory().resolve("jetcd-last/class.path"))
+                        .split(":", -1))
+                .filter(jar -> !jar.contains("org.kvorum"))
+                .collect(Collectors.joining(":"));
+        Files.writeString(checkout.directory().resolve("one-jar/class.path"), "one-jar/target/one-jar-1.jar:" + others);
+
+        assertThat(run("one-jar", "memory")).contains("merge the files in META-INF/services");
+        assertAnswers(run("one-jar"));
+    }
+
+    private static void assertAnswers(String output) {
+        assertThat(output)
+                .contains("\"health\":\"true\"", "etcd_server_has_leader 1", "\"value\":\"Yg==\"", "\"users\":[\"u\"]");
     }
 
     @Test
@@ -110,7 +159,11 @@ class PublishedPomsTest {
     }
 
     private static String run(String project) throws IOException, InterruptedException {
+        return run(project, "bbolt");
+    }
+
+    private static String run(String project, String engine) throws IOException, InterruptedException {
         return checkout.run("\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -cp \".:$(cat " + project
-                + "/class.path)\" Application " + project + "/data");
+                + "/class.path)\" Application " + project + "/data " + engine);
     }
 }

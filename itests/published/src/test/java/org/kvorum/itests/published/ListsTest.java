@@ -49,7 +49,7 @@ final class ListsTest {
                         .map(found -> found.group(1) + ":" + found.group(2))
                         .filter(name -> !LIBRARIES.contains(name)))
                 .containsExactlyInAnyOrderElementsOf(Stream.concat(
-                                Stream.of("kvorum-bom"),
+                                Stream.of("kvorum-bom", "org.kvorum.embed.shaded"),
                                 BuiltBundle.all().stream().map(BuiltBundle::artifactId))
                         .map(name -> "org.kvorum:" + name)
                         .toList());

@@ -25,6 +25,7 @@ public enum Program {
     ETCD("etcd", "etcdctl", "etcdutl"),
     /** An earlier release, for tests in which the version matters. */
     OLDER_ETCD("etcd", "etcdctl", "etcdutl"),
+    GRADLE("gradle"),
     H2SPEC("h2spec"),
     HELM("helm"),
     JQ("jq"),
