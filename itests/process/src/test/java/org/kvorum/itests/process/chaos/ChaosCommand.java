@@ -20,8 +20,11 @@ final class ChaosCommand extends LongRun {
     @Option(names = "--members", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")
     int members = 3;
 
-    @Option(names = "--tls", description = "Use TLS. Faults of single links then have no effect.")
+    @Option(names = "--tls", description = "Use TLS, certificates and authentication for clients.")
     boolean tls;
+
+    @Option(names = "--peer-tls", description = "Also use TLS for peers. Faults of single links then have no effect.")
+    boolean peerTls;
 
     @Option(names = "--round", paramLabel = "SECONDS", description = "Default: ${DEFAULT-VALUE}.")
     long round = 30;
@@ -36,7 +39,8 @@ final class ChaosCommand extends LongRun {
 
     @Override
     void run(Path directory) throws Exception {
-        System.setProperty("kvorum.secure", String.valueOf(tls));
+        System.setProperty("kvorum.secure", String.valueOf(tls || peerTls));
+        System.setProperty("kvorum.secure.proxy", String.valueOf(peerTls));
         new Chaos(directory, seed, Duration.ofSeconds(round), List.of(flags.split(" +")), System.out::println)
                 .run(members, Duration.ofMillis((long) (minutes * 60_000)));
     }

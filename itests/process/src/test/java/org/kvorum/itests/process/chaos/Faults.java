@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
+import org.kvorum.itests.process.cluster.Security;
 import org.kvorum.itests.support.Network;
 
 /** Causes failures of machines and networks in a cluster. One thread; the seed selects the faults. */
@@ -162,11 +163,15 @@ final class Faults {
         fresh.start();
         if (learner) {
             long id = cluster.idOf(fresh);
+            // As in etcd, a follower forwards only a token, not the user of a certificate.
             KvorumCluster.await(
                     "the learner's promotion",
                     REPLACEMENT_TIMEOUT,
-                    () -> Optional.of(KvorumCluster.get(
-                            cluster.anyBut(fresh).client().getClusterClient().promoteMember(id))));
+                    () -> Optional.of(
+                            KvorumCluster.get((Security.ENABLED ? cluster.awaitLeader() : cluster.anyBut(fresh))
+                                    .client()
+                                    .getClusterClient()
+                                    .promoteMember(id))));
         }
     }
 

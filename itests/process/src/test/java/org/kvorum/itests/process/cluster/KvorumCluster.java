@@ -321,7 +321,9 @@ public final class KvorumCluster implements AutoCloseable {
     }
 
     private String peerUrl(String name) {
-        return Unit.url(network == null ? Security.scheme() : "http", advertisedHost(name), Unit.PEER_PORT);
+        // The proxy finds the sender of a connection only without TLS.
+        boolean tls = network == null || Boolean.getBoolean("kvorum.secure.proxy");
+        return Unit.url(tls ? Security.scheme() : "http", advertisedHost(name), Unit.PEER_PORT);
     }
 
     private String advertisedHost(String name) {

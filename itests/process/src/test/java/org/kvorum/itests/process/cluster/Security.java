@@ -59,12 +59,12 @@ public final class Security {
     }
 
     /** Returns the flags for a member with this address. */
-    static List<String> flags(String host) {
+    static List<String> flags(String host, String advertised) {
         if (!ENABLED) {
             return List.of();
         }
         // Connections to other loopback addresses come from 127.0.0.1.
-        var own = Certificates.AUTHORITY.issue(host, host, "127.0.0.1");
+        var own = Certificates.AUTHORITY.issue(host, host, advertised, "127.0.0.1");
         var certificate = own.certificateFile().toString();
         var key = own.keyFile().toString();
         var authority = Certificates.AUTHORITY.file().toString();

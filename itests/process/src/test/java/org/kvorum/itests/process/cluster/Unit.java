@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process.cluster;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +97,7 @@ public record Unit(
                 initialCluster,
                 "--initial-cluster-state",
                 existing ? "existing" : "new"));
-        flags.addAll(Security.flags(host));
+        flags.addAll(Security.flags(host, URI.create(peerUrl).getHost()));
         flags.addAll(more);
         return flags;
     }
