@@ -13,5 +13,5 @@
   <artifactId>org.kvorum.text</artifactId>
 
   <name>org.kvorum.text</name>
-  <description>Go-compatible text formats (durations, URLs, JSON) and log file rotation</description>
+  <description>Go-compatible text formats (durations, URLs, JSON), log file rotation and portable file operations</description>
 </project>

@@ -22,6 +22,10 @@
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.text</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
   </dependencies>

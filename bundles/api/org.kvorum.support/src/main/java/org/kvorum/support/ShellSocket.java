@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.kvorum.text.PortableFiles;
 
 /**
  * The Unix socket of a member's shell. It has no authentication of its own: only the member's user can enter its
@@ -36,9 +37,11 @@ public final class ShellSocket {
      */
     public static ServerSocketChannel listen(Path dataDirectory) throws IOException {
         var socket = dataDirectory.resolve(PATH).toAbsolutePath();
-        var owner = PosixFilePermissions.fromString("rwx------");
-        var directory = Files.createDirectories(socket.getParent(), PosixFilePermissions.asFileAttribute(owner));
-        Files.setPosixFilePermissions(directory, owner);
+        if (!PortableFiles.isPosix(socket)) {
+            throw new IOException("cannot protect " + socket + " without POSIX permissions; do not use --shell-socket");
+        }
+        var directory = Files.createDirectories(socket.getParent(), PortableFiles.privateDirectory(socket));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         if (Files.exists(socket)) {
             try {
                 connect(dataDirectory).close();

@@ -36,8 +36,7 @@ public final class SocketFile {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        int mode = (int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS);
-        if ((mode & FILE_TYPE) != SOCKET) {
+        if (!isSocket(file)) {
             throw new IOException(file + " exists and is not a socket");
         }
         if (hasListener(file)) {
@@ -56,6 +55,14 @@ public final class SocketFile {
             Files.deleteIfExists(file);
         } catch (IOException e) {
             LOG.atWarn().addKeyValue("file", file).setCause(e).log("failed to delete the socket file");
+        }
+    }
+
+    private static boolean isSocket(Path file) throws IOException {
+        try {
+            return ((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE) == SOCKET;
+        } catch (UnsupportedOperationException e) {
+            throw new IOException(file + " exists; delete it if no process listens there", e);
         }
     }
 

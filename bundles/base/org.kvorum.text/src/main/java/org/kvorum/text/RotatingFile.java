@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -39,15 +38,14 @@ public final class RotatingFile extends OutputStream {
     public RotatingFile(Path path, long bytesMax, boolean ownerOnly, Backups backups) throws IOException {
         this.path = path;
         this.bytesMax = bytesMax;
-        this.ownerOnly =
-                ownerOnly && path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        this.ownerOnly = ownerOnly;
         this.backups = backups;
         this.out = open();
     }
 
     private OutputStream open() throws IOException {
         if (ownerOnly && !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(path, PortableFiles.privateFile(path));
         }
         var opened = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         size = Files.size(path);

@@ -2,7 +2,7 @@
 /**
  * Go's text formats, as used in etcd's flags, commands and responses: durations, URLs, JSON strings and error messages.
  * The parsers and formatters are pure functions and thread-safe. {@link org.kvorum.text.RotatingFile} writes the log
- * file and the audit log.
+ * file and the audit log. {@link org.kvorum.text.PortableFiles} has the file operations that differ on Windows.
  */
 @Export(attribute = {"x-internal:=true", Internal.MODULES})
 @Version("0.1.0")

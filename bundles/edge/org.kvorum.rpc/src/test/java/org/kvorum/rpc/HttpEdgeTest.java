@@ -34,6 +34,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
@@ -565,6 +567,7 @@ final class HttpEdgeTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the socket files of POSIX")
     void servesSocketFiles(@TempDir Path directory) throws Exception {
         var file = directory.resolve("localhost:0");
         fixture.close();
@@ -585,6 +588,7 @@ final class HttpEdgeTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the socket files of POSIX")
     void closesDespiteASocketFileThatCannotBeDeleted(@TempDir Path directory) throws Exception {
         var file = directory.resolve("localhost:0");
         fixture.close();

@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.bytes.Bytes;
@@ -89,6 +91,7 @@ final class NettyTransportTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the socket files of POSIX")
     void peersMeetAtUnixDomainSockets() throws IOException {
         try (var a = Node.atFile(0xa, directory);
                 var b = Node.atFile(0xb, directory)) {
@@ -100,6 +103,7 @@ final class NettyTransportTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the socket files of POSIX")
     void aSecondMemberDoesNotTakeTheSocketOfARunningOne() throws Exception {
         var file = directory.resolve("socket");
         try (var running = new NettyTransportFactory().listen(List.of("unix://" + file), new SystemEnvironment())) {
@@ -114,6 +118,7 @@ final class NettyTransportTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the socket files of POSIX")
     void aStartingMemberRefusesRequestsWithAReason() throws Exception {
         try (var listener = new NettyTransportFactory()
                 .listen(List.of("unix://" + directory.resolve("socket")), new SystemEnvironment())) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +135,7 @@ final class RealDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void segmentHasItsFullLengthAndIsPrivate() throws IOException {
         var options = LogFixture.options(member, 64_000_000);
         factory.create(disk, options, LogFixture.METADATA, List.of(), HardState.EMPTY)
@@ -157,6 +159,7 @@ final class RealDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void takesALinkToADirectoryThatHoldsOtherThings() throws IOException {
         var options = LogFixture.options(member, 8 << 10);
         var mounted = Files.createDirectories(member.resolve("disk/wal"));

@@ -2,7 +2,6 @@
 package org.kvorum.ctl;
 
 import java.io.Console;
-import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +46,7 @@ final class ProcessHost implements CommandHost {
 
     private static int run(List<String> words, Map<String, String> variables) throws IOException, InterruptedException {
         var builder = new ProcessBuilder(words)
-                .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+                .redirectInput(ProcessBuilder.Redirect.from(ProcessBuilder.Redirect.DISCARD.file()))
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(variables);

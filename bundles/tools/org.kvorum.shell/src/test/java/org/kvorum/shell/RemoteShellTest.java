@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Environment;
 import org.kvorum.cli.StandardStreams;
@@ -41,6 +43,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
 /** Tests the shell on a socket, with the real Gogo and the real client. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
 final class RemoteShellTest {
     /**
      * Shared by all tests, since the thread of an interrupted command may reset the streams after its session has

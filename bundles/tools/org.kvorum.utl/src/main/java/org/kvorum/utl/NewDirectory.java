@@ -5,7 +5,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +12,7 @@ import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.cli.text.GoQuote;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.PortableFiles;
 
 /** The data directory of a restore. Unless it is kept, all directories that did not exist before are deleted again. */
 final class NewDirectory implements Closeable {
@@ -39,8 +39,7 @@ final class NewDirectory implements Closeable {
             made.add(Path.of(log));
         }
         made.addAll(isNew ? List.of(directory) : List.of(memberDirectory(), database()));
-        Files.createDirectories(
-                memberDirectory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(memberDirectory(), PortableFiles.privateDirectory(directory));
     }
 
     private static boolean isEmpty(Path directory) throws IOException {

@@ -5,13 +5,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.TerminalProgress;
 import org.kvorum.text.Digests;
+import org.kvorum.text.PortableFiles;
 
 /** Copies the database out of a snapshot file, and compares it with the SHA-256 at the end of that file. */
 final class SnapshotCopy {
@@ -33,7 +33,7 @@ final class SnapshotCopy {
         }
         long length = hasDigest ? size - DIGEST_BYTES : size;
         var digest = Digests.sha256();
-        Files.createFile(database, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(database, PortableFiles.privateFile(database));
         try (var in = Files.newInputStream(snapshot);
                 var out = Files.newOutputStream(database);
                 var bar = TerminalProgress.ofBytes(call, length)) {

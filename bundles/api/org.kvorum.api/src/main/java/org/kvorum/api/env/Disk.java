@@ -44,7 +44,8 @@ public interface Disk {
 
     /**
      * Renames a file or directory atomically, replacing a file of the new name. Durable only after
-     * {@link #syncDirectory}.
+     * {@link #syncDirectory}. On Windows, replacing an open file is not atomic, and a directory with an open file
+     * cannot be renamed.
      */
     void rename(Path from, Path to) throws IOException;
 

@@ -6,8 +6,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import org.kvorum.text.PortableFiles;
 
 /** Marks a directory as the store of one engine, so that no other engine opens and corrupts it. */
 public final class StoreDirectory {
@@ -63,9 +63,7 @@ public final class StoreDirectory {
         try (var file = FileChannel.open(making, StandardOpenOption.WRITE)) {
             file.force(true);
         }
-        Files.move(making, marker, StandardCopyOption.ATOMIC_MOVE);
-        try (var opened = FileChannel.open(directory, StandardOpenOption.READ)) {
-            opened.force(true);
-        }
+        PortableFiles.rename(making, marker);
+        PortableFiles.syncDirectory(directory);
     }
 }

@@ -12,11 +12,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,15 +25,15 @@ import java.util.Set;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
+import org.kvorum.text.PortableFiles;
 
 /**
  * The files of the operating system.
  *
  * <p>POSIX releases a process's lock on a file as soon as the process closes <em>any</em> of its handles of that file.
- * So the handles of a locked file stay open until the lock is released.
+ * So the handles of a locked file stay open until the lock is released. On Windows, a lock belongs to its handle.
  */
 final class SystemDisk implements Disk {
-    private static final FileAttribute<?>[] NOT_POSIX = {};
 
     /**
      * The held locks, each as the handles to close when it is released. The key is the identity of the file, which does
@@ -112,7 +109,7 @@ final class SystemDisk implements Disk {
     public void createDirectories(Path directory) throws IOException {
         // The JDK's own check would reject a symbolic link to a directory.
         if (!isDirectory(directory)) {
-            Files.createDirectories(directory, mode(directory, "rwx------"));
+            Files.createDirectories(directory, PortableFiles.privateDirectory(directory));
         }
     }
 
@@ -138,7 +135,7 @@ final class SystemDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PortableFiles.rename(from, to);
     }
 
     @Override
@@ -169,12 +166,7 @@ final class SystemDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        // Other systems cannot open a directory, and do not need this sync.
-        if (isPosix(directory)) {
-            try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        }
+        PortableFiles.syncDirectory(directory);
     }
 
     @Override
@@ -185,17 +177,22 @@ final class SystemDisk implements Disk {
             }
             var channel = openOrCreate(file, Set.of(StandardOpenOption.WRITE));
             try {
-                if (channel.tryLock() == null) {
+                if (!PortableFiles.tryLock(channel)) {
                     channel.close();
                     throw new DiskLockedException(file);
                 }
             } catch (OverlappingFileLockException e) {
-                // Another SystemDisk of this process holds the lock. Do not
-                // close the channel, because that would release the lock.
+                // This process holds the lock. With POSIX, closing the channel would release it.
+                if (!PortableFiles.isPosix(file)) {
+                    channel.close();
+                }
                 throw new DiskLockedException(file);
             } catch (IOException e) {
                 channel.close();
                 throw e;
+            }
+            if (!PortableFiles.isPosix(file)) {
+                return channel;
             }
             var identity = identity(file);
             var handles = new ArrayList<>(List.of(channel));
@@ -229,19 +226,7 @@ final class SystemDisk implements Disk {
     private static FileChannel openOrCreate(Path file, Set<OpenOption> options) throws IOException {
         Set<OpenOption> all = new HashSet<>(options);
         all.add(StandardOpenOption.CREATE);
-        return FileChannel.open(file, all, mode(file, "rw-------"));
-    }
-
-    private static FileAttribute<?>[] mode(Path path, String permissions) {
-        return isPosix(path)
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                }
-                : NOT_POSIX;
-    }
-
-    private static boolean isPosix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        return FileChannel.open(file, all, PortableFiles.privateFile(file));
     }
 
     /** JDK 25 reports a path below a regular file as missing. That is an error, as with JDK 17 and the other calls. */

@@ -9,14 +9,19 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.DiskLockedException;
 
@@ -44,6 +49,7 @@ final class SystemDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void aPathThatCannotBeLookedUpIsNotMissing() throws IOException {
         var loop = Files.createSymbolicLink(dir.resolve("loop"), dir.resolve("loop"));
 
@@ -54,6 +60,7 @@ final class SystemDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows reports such a path as missing")
     void aPathBelowAFileIsAnErrorAndNotMissing() throws IOException {
         var file = Files.createFile(dir.resolve("file"));
         for (var path : List.of(file.resolve("a"), file.resolve("a/b"))) {
@@ -81,6 +88,7 @@ final class SystemDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void onlyTheOwnerHasAccess() throws IOException {
         var directory = dir.resolve("a/b");
         disk.createDirectories(directory);
@@ -93,6 +101,7 @@ final class SystemDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
     void followsASymbolicLinkToADirectory() throws IOException {
         disk.createDirectories(dir.resolve("real"));
         Files.createSymbolicLink(dir.resolve("link"), dir.resolve("real"));
@@ -127,6 +136,18 @@ final class SystemDiskTest {
         disk.lock(path).close();
     }
 
+    /** Windows denies other handles access to a locked range. etcd locks the whole file. */
+    @Test
+    void lockCoversNoContentButConflictsWithALockOnTheWholeFile() throws Exception {
+        var path = dir.resolve("file");
+        var lock = disk.lock(path);
+        try (lock;
+                var other = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            assertThatThrownBy(other::tryLock).isInstanceOf(OverlappingFileLockException.class);
+            assertThat(other.tryLock(0, 1L << 60, false)).isNotNull();
+        }
+    }
+
     @Test
     void lockSurvivesTheClosingOfOtherHandlesAndARename() throws Exception {
         var path = dir.resolve("file");
@@ -143,6 +164,7 @@ final class SystemDiskTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "counts file descriptors")
     void readingALockedFileAgainAndAgainTakesOneDescriptor() throws Exception {
         var path = dir.resolve("file");
         var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();

@@ -3,6 +3,7 @@ package org.kvorum.env.sim;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -41,6 +42,11 @@ public final class MemoryDisk implements Disk {
     private final List<List<Link>> journal = new ArrayList<>();
 
     private final Set<Object> locked = new HashSet<>();
+
+    /** The open files; only with the rules of Windows. */
+    private final Set<OpenFile> handles = new HashSet<>();
+
+    private boolean windows;
     private DiskHook hook = NO_HOOK;
     private @Nullable Consumer<ByteBuffer> misreading;
     private long sectorsMax = Long.MAX_VALUE;
@@ -67,6 +73,14 @@ public final class MemoryDisk implements Disk {
                 names.put(name, node);
             }
         }
+    }
+
+    /**
+     * Applies the rules of Windows to the files that are opened from now on: a directory with an open file cannot be
+     * renamed, and an open file is replaced in two steps.
+     */
+    public synchronized void useWindowsRules() {
+        windows = true;
     }
 
     /** Sets the hook for all further steps. */
@@ -204,6 +218,7 @@ public final class MemoryDisk implements Disk {
         killed = false;
         changesLeft = Long.MAX_VALUE;
         locked.clear();
+        handles.clear();
         int survivors = journal.isEmpty() ? 0 : random.nextInt(journal.size() + 1);
         for (var change : journal.subList(0, survivors)) {
             change.forEach(link -> link.apply(link.directory().durable));
@@ -219,6 +234,7 @@ public final class MemoryDisk implements Disk {
         killed = false;
         powerCycle++;
         locked.clear();
+        handles.clear();
         var files = new TreeMap<Path, SectorFile>();
         collect(root, Path.of("/"), files);
         files.values().forEach(SectorFile::dropAbandoned);
@@ -316,7 +332,23 @@ public final class MemoryDisk implements Disk {
         if (find(to) instanceof Directory directory && !directory.children.isEmpty()) {
             throw new DirectoryNotEmptyException(to.toString());
         }
+        if (windows && node instanceof Directory && isOpen(node)) {
+            throw new AccessDeniedException(from.toString());
+        }
+        if (windows && find(to) instanceof SectorFile replaced && isOpen(replaced)) {
+            var aside = to.resolveSibling(name(to) + ".replaced");
+            rename(to, aside);
+            rename(from, to);
+            delete(aside);
+            return;
+        }
         change(List.of(new Link(parent(from), name(from), null), new Link(parent(to), name(to), node)));
+    }
+
+    private boolean isOpen(Object node) {
+        return node instanceof Directory directory
+                ? directory.children.values().stream().anyMatch(this::isOpen)
+                : locked.contains(node) || handles.stream().anyMatch(handle -> node.equals(handle.content));
     }
 
     @Override
@@ -446,6 +478,9 @@ public final class MemoryDisk implements Disk {
         OpenFile(SectorFile content, Path path) {
             this.content = content;
             this.path = path;
+            if (windows) {
+                handles.add(this);
+            }
         }
 
         private void begin(DiskStep step) throws IOException {
@@ -505,6 +540,10 @@ public final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            synchronized (MemoryDisk.this) {
+                handles.remove(this);
+            }
+        }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -27,6 +28,15 @@ final class MemoryDiskTest {
     void createDirectory() throws IOException {
         disk.createDirectories(DIRECTORY);
         disk.syncDirectory(Path.of("/"));
+    }
+
+    @Test
+    void windowsRenamesNoDirectoryWithAnOpenFile() throws IOException {
+        disk.useWindowsRules();
+        var file = disk.openForWriting(FILE);
+        assertThatThrownBy(() -> disk.rename(DIRECTORY, Path.of("/moved"))).isInstanceOf(AccessDeniedException.class);
+        file.close();
+        disk.rename(DIRECTORY, Path.of("/moved"));
     }
 
     @Test

@@ -8,7 +8,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.RawArguments;
@@ -20,6 +19,7 @@ import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.shell.ShellConnection.ShellUser;
 import org.kvorum.support.ShellSocket;
+import org.kvorum.text.PortableFiles;
 
 /** {@code shell}. */
 public final class ShellCommand {
@@ -118,8 +118,7 @@ public final class ShellCommand {
         var directory = home.resolve(".kvorumctl");
         try {
             // JLine replaces the file from time to time, so the directory protects it
-            Files.createDirectory(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectory(directory, PortableFiles.privateDirectory(directory));
         } catch (FileAlreadyExistsException e) {
             // from an earlier session
         }

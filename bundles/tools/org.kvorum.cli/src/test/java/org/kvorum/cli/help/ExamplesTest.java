@@ -20,6 +20,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.cli.BareHost;
 import org.kvorum.cli.Commands;
@@ -37,6 +39,7 @@ import org.kvorum.cli.command.TestMember;
  * Runs every example of every help text. A POSIX shell splits it into words, then each command runs against a real
  * member.
  */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
 final class ExamplesTest {
     /** The IDs in the examples. */
     private static final String LEASE = "694d9b1f4c2a0d17";

@@ -4,18 +4,16 @@ package org.kvorum.launcher.framework;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.launcher.trust.TrustedPaths;
+import org.kvorum.text.PortableFiles;
 
 /**
  * A directory for the framework's state. Members that run at the same time from one distribution use different slots.
@@ -25,20 +23,16 @@ import org.kvorum.launcher.trust.TrustedPaths;
 final class CacheSlot implements AutoCloseable {
     private static final int SLOTS = 64;
     private static final String COMPLETE = "complete";
-    private static final FileAttribute<?> PRIVATE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path directory;
     private final FileChannel channel;
-    private final FileLock lock;
 
     /** A temporary directory that contains the slot, to be deleted with it. */
     private @Nullable Path temporary;
 
-    private CacheSlot(Path directory, FileChannel channel, FileLock lock) {
+    private CacheSlot(Path directory, FileChannel channel) {
         this.directory = directory;
         this.channel = channel;
-        this.lock = lock;
     }
 
     /**
@@ -48,12 +42,12 @@ final class CacheSlot implements AutoCloseable {
      */
     static CacheSlot acquire(Path cache) throws IOException {
         for (int i = 0; i < SLOTS; i++) {
-            var directory = Files.createDirectories(cache.resolve("framework-" + i), PRIVATE);
+            var directory =
+                    Files.createDirectories(cache.resolve("framework-" + i), PortableFiles.privateDirectory(cache));
             var channel =
                     FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            var lock = channel.tryLock();
-            if (lock != null) {
-                return new CacheSlot(directory, channel, lock);
+            if (PortableFiles.tryLock(channel)) {
+                return new CacheSlot(directory, channel);
             }
             channel.close();
         }
@@ -136,7 +130,6 @@ final class CacheSlot implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        lock.release();
         channel.close();
         if (temporary != null) {
             delete(temporary);

@@ -8,13 +8,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.zip.ZipException;
+import org.kvorum.text.PortableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +89,7 @@ final class HeaderIndex {
         var temporary = Files.createTempFile(cache, FILE, "");
         try {
             write(temporary, made);
-            Files.move(temporary, cache.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+            PortableFiles.rename(temporary, cache.resolve(FILE));
         } finally {
             Files.deleteIfExists(temporary);
         }

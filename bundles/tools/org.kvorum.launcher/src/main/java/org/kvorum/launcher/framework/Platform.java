@@ -7,7 +7,6 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.support.ShellSocket;
+import org.kvorum.text.PortableFiles;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -319,10 +319,8 @@ final class Platform {
     private List<Bundle> install(BundleContext context, Function<Path, String> location) {
         try {
             // Configuration Admin would let all users read it, and the data directory too if that is still missing.
-            Files.createDirectories(
-                    configurationStore(),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        } catch (IOException | UnsupportedOperationException e) {
+            Files.createDirectories(configurationStore(), PortableFiles.privateDirectory(configurationStore()));
+        } catch (IOException e) {
             LOG.atDebug().setCause(e).log("failed to create the directory for configurations");
         }
         var bundles = new ArrayList<Bundle>();

@@ -8,10 +8,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,6 +25,7 @@ import org.kvorum.cli.command.TerminalProgress;
 import org.kvorum.proto.etcdserverpb.SnapshotRequest;
 import org.kvorum.proto.etcdserverpb.SnapshotResponse;
 import org.kvorum.text.HumanSize;
+import org.kvorum.text.PortableFiles;
 
 /** Downloads the database of one server into a file, which appears only when it is complete and synced to disk. */
 public final class SnapshotDownload {
@@ -71,10 +69,9 @@ public final class SnapshotDownload {
 
     private void download(String endpoint) throws IOException {
         long start = call.nanoTime();
-        var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         var options =
                 EnumSet.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING);
-        try (FileChannel target = create(options, mode)) {
+        try (FileChannel target = create(options)) {
             info("", "created temporary db file", "path", part);
             long size;
             try (var blobs = open(endpoint)) {
@@ -99,13 +96,13 @@ public final class SnapshotDownload {
                     "etcd-version",
                     version);
         }
-        Files.move(Path.of(part), Path.of(file), StandardCopyOption.ATOMIC_MOVE);
+        PortableFiles.rename(Path.of(part), Path.of(file));
         info("", "saved", "path", file);
     }
 
-    private FileChannel create(Set<StandardOpenOption> options, FileAttribute<?> mode) throws IOException {
+    private FileChannel create(Set<StandardOpenOption> options) throws IOException {
         try {
-            return FileChannel.open(Path.of(part), options, mode);
+            return FileChannel.open(Path.of(part), options, PortableFiles.privateFile(Path.of(part)));
         } catch (NoSuchFileException missing) {
             throw failure("cannot create " + part + ": no such directory");
         } catch (AccessDeniedException denied) {
