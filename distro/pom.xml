@@ -462,8 +462,10 @@
                   the JVM caches for fast starts from this directory; they are not published, because they are only
                   valid for one JDK and one path
                 -->
-                <exec unless:set="kvorum.caches.skip" executable="${kvorum.home}/bin/kvorum" osfamily="unix">
-                  <env key="KVORUM_ARCHIVE" value="only"/>
+                <exec unless:set="kvorum.caches.skip" executable="sh" dir="${kvorum.home}" osfamily="unix">
+                  <arg value="-c"/>
+                  <!-- services and tests start without JAVA_HOME, and may then get another JDK -->
+                  <arg value="bin/kvorum create-caches; [ -z &quot;$JAVA_HOME&quot; ] || JAVA_HOME= bin/kvorum create-caches"/>
                   <!-- -Dkvorum.aot.skip: with this JVM option, members get only the class-data cache -->
                   <env if:set="kvorum.aot.skip" key="KVORUM_JAVA_OPTS" value="-Xshare:auto"/>
                 </exec>
@@ -513,19 +515,21 @@
                 <exec executable="${java.home}/bin/java" failonerror="true">
                   <arg value="-XX:TieredStopAtLevel=1"/>
                   <arg value="-cp"/>
-                  <arg value="${kvorum.home}/lib/utl/*:${kvorum.home}/lib/ctl/*:${kvorum.home}/bundle/*:${kvorum.home}/backup/*"/>
+                  <arg value="${kvorum.home}/lib/utl/*${path.separator}${kvorum.home}/lib/ctl/*${path.separator}${kvorum.home}/bundle/*${path.separator}${kvorum.home}/backup/*"/>
                   <arg file="${project.basedir}/deb/ManPages.java"/>
                   <arg file="${kvorum.deb}/usr/share"/>
                 </exec>
                 <mkdir dir="${kvorum.deb}/usr/bin"/>
+                <condition property="has.links">
+                  <os family="unix"/>
+                </condition>
                 <!-- a link without a target would be omitted -->
                 <copy todir="${kvorum.deb}/usr/share/kvorum/bin">
-                  <fileset dir="${kvorum.home}/bin"/>
+                  <fileset dir="${kvorum.home}/bin" excludes="*.cmd"/>
                 </copy>
-                <symlink link="${kvorum.deb}/usr/bin/kvorum" resource="../share/kvorum/bin/kvorum"/>
-                <available property="kvorumctl" file="${kvorum.home}/bin/kvorumctl"/>
-                <symlink if:set="kvorumctl" link="${kvorum.deb}/usr/bin/kvorumctl" resource="../share/kvorum/bin/kvorumctl"/>
-                <symlink link="${kvorum.deb}/usr/bin/kvorumutl" resource="../share/kvorum/bin/kvorumutl"/>
+                <symlink if:set="has.links" link="${kvorum.deb}/usr/bin/kvorum" resource="../share/kvorum/bin/kvorum"/>
+                <symlink if:set="has.links" link="${kvorum.deb}/usr/bin/kvorumctl" resource="../share/kvorum/bin/kvorumctl"/>
+                <symlink if:set="has.links" link="${kvorum.deb}/usr/bin/kvorumutl" resource="../share/kvorum/bin/kvorumutl"/>
               </target>
             </configuration>
           </execution>

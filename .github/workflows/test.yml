@@ -41,7 +41,7 @@ jobs:
             ~/.cache/kvorum/h2spec
           key: counterparts-${{ hashFiles('itests/mixed/build-etcd', 'itests/wire/build-h2spec') }}
       - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
-      # Without this variable, members would run on the newest JDK of the machine, as in the default tier.
+      # Without this variable, members would run on the newest tested JDK of the machine, as in the default tier.
       - run: KVORUM_JAVA_HOME="$JAVA_HOME" .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
@@ -50,3 +50,30 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
+
+  # For development only: the build, the tests of files and of the JUnit extension, and the smoke test.
+  platform:
+    name: ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: git config --global core.longpaths true
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >-
+          ./mvnw -B -ntp -Pquick -pl distro,:org.kvorum.junit -am package -Dkvorum.aot.skip
+          '-Dtest=SystemDiskTest,RealDiskTest,org/kvorum/junit/*Test' -Dsurefire.failIfNoSpecifiedTests=false
+      - run: itests/platform/smoke

@@ -36,6 +36,7 @@
       <excludes>
         <!-- the JVM caches are valid for only one JDK; postinst creates them -->
         <exclude>lib/cache/**</exclude>
+        <exclude>lib/*.cmd</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -32,7 +32,7 @@ final class ManPages {
                 .filter(line -> line.matches("  --\\S+ '.*"))
                 .map(line -> line.strip().split(" ", 2)[0])
                 .collect(Collectors.joining(" "));
-        completion("kvorum", "complete -o default -W 'gateway grpc-proxy --help " + flags + "' kvorum\n");
+        completion("kvorum", "complete -o default -W 'create-caches gateway grpc-proxy --help " + flags + "' kvorum\n");
         tool("kvorumctl", "the command-line client of Kvorum and etcd", Commands.ofExecutable("kvorumctl"));
         tool("kvorumutl", "restore backups and maintain stopped members of Kvorum and etcd", UtlCommands.commands());
     }

@@ -25,7 +25,7 @@
       shell and Java. The profile "runtime" builds such a base; docs/start/install.md names others.
     -->
     <kvorum.image.base>scratch</kvorum.image.base>
-    <!-- For the profile "runtime": another JDK than the newest installed one, such as a JDK for ARM64. -->
+    <!-- For the profile "runtime": another JDK than that of the start scripts, such as a JDK for ARM64. -->
     <kvorum.image.jdk/>
     <kvorum.image>kvorum:${project.version}</kvorum.image>
     <maven.install.skip>true</maven.install.skip>

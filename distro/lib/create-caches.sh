@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# For KVORUM_ARCHIVE=only bin/kvorum. Creates the JVM caches that are missing or invalid, for all programs, and exits.
+# For kvorum create-caches. Creates the JVM caches that are missing or invalid, for all programs, and exits.
 # docs/internals/decisions/0010-compile-during-the-start.md explains the steps.
 # shellcheck shell=sh disable=SC2154 # lib/java.sh sets the variables
 umask 022
@@ -53,13 +53,11 @@ create() {
     train "$@" -XX:AOTMode=record "-XX:AOTConfiguration=$scratch/recorded" &&
         run "$program" '' "$jvm/aot.options" -XX:AOTMode=create "-XX:AOTConfiguration=$scratch/recorded" \
             "-XX:AOTCache=$new" -jar "$jar" || return
-    [ "$program" = kvorum ] || return 0
-    # Some options are experimental, so a later JDK must pass a trial start.
-    mv -f "$scratch/early-classes" "$caches" && { [ "$java_version" -eq 25 ] || member "$new" -XX:AOTMode=on -jar "$jar"; }
+    [ "$program" != kvorum ] || mv -f "$scratch/early-classes" "$caches"
 }
 
 allows_aot && names='kvorum.jsa kvorum.aot' || names=kvorum.jsa
-[ "$java_version" -ge 25 ] && names="$names kvorumctl.aot" || names="$names kvorumctl.jsa"
+has_aot && names="$names kvorumctl.aot" || names="$names kvorumctl.jsa"
 for name in $names; do
     program=${name%.*} jar=$home/lib/${name%.*}.jar new=$scratch/$name
     [ "$program" = kvorum ] || unset KVORUM_JAVA_OPTS # these are the options of members

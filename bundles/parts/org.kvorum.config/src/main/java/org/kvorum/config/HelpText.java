@@ -45,6 +45,9 @@ public final class HelpText {
                   kvorum gateway | grpc-proxy
                     Start a proxy for clients. Each has its own --help.
 
+                  kvorum create-caches
+                    Create the JVM caches for a faster startup. Repeat it after an update of Kvorum or the JDK.
+
                 """;
     }
 

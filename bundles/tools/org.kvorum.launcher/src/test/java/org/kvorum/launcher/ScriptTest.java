@@ -9,7 +9,6 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,6 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ import org.kvorum.itests.support.Program;
 
 /** Runs the real script and the real launcher with only PATH in the environment, and without bundles. */
 @Tag("process")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc and the commands of Linux")
 class ScriptTest {
     /** Surefire runs the tests of a module in the module's directory. */
     private static final Path PARTS = Path.of("../../../distro/lib");
@@ -111,10 +113,11 @@ class ScriptTest {
         var option = Pattern.compile("-XX:[\\w+=-]+");
         var inPom =
                 Files.readString(top.resolve("pom.xml")).replaceAll("(?s)^.*<test.launcher>|</test.launcher>.*", "");
-        var inScript =
-                Files.readString(PARTS.resolve("jvm/kvorum.options")).replaceAll("(?s)^.*ScriptTest compares", "")
-                        + Files.readString(PARTS.resolve("jvm/all.options")).replace("-XX:-UsePerfData", "")
-                        + Files.readString(PARTS.resolve("jvm/until-jdk25.options"));
+        var inScript = Files.readString(PARTS.resolve("jvm/kvorum.options")).replaceAll("(?s)^.*Short pauses", "")
+                + Files.readString(PARTS.resolve("jvm/kvorum-until-jdk25.options"))
+                        .replaceAll("(?s)^.*ScriptTest compares", "")
+                + Files.readString(PARTS.resolve("jvm/all.options")).replace("-XX:-UsePerfData", "")
+                + Files.readString(PARTS.resolve("jvm/until-jdk25.options"));
 
         assertThat(option.matcher(inPom).results().map(MatchResult::group))
                 .isNotEmpty()
@@ -140,7 +143,7 @@ class ScriptTest {
 
         assertThat(ended.status()).isZero();
         assertThat(ended.out()).contains("\nMember:\n", "  --listen-client-urls 'http://localhost:2379'\n");
-        assertThat(ended.err()).startsWith("Usage:\n");
+        assertThat(ended.err()).startsWith("Usage:\n").contains("kvorum create-caches");
     }
 
     @Test
@@ -195,8 +198,8 @@ class ScriptTest {
                 shift
             done""";
 
-    private static Map<String, String> creatingCachesWith(Path jdk) {
-        return Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only");
+    private static Process createCaches(Path jdk) throws IOException {
+        return start(home.resolve("etcd"), Map.of("KVORUM_JAVA_HOME", jdk.toString()), "create-caches");
     }
 
     private static String argumentsOf(String program, Map<String, String> variables) throws Exception {
@@ -223,11 +226,11 @@ class ScriptTest {
 
     /** The start has no writable directory, as in a container with a read-only file system. */
     @ParameterizedTest
-    @CsvSource({"17, SharedArchiveFile, jsa", "25, AOTCache, aot", "99, AOTCache, aot"})
+    @CsvSource({"17, SharedArchiveFile, jsa", "25, AOTCache, aot", "99, SharedArchiveFile, jsa"})
     void oneCommandCreatesTheCachesOfAllPrograms(int version, String option, String type, @TempDir Path jdk)
             throws Exception {
         fakeJdk(jdk, version, TRAINING_JDK);
-        var ended = run(creatingCachesWith(jdk));
+        var ended = finish(createCaches(jdk));
         assertThat(ended.status()).as(ended.err()).isZero();
         assertThat(ended.out()).isEmpty();
 
@@ -244,7 +247,7 @@ class ScriptTest {
     @Test
     void aTruncatedCacheIsNotPassedToJdk17(@TempDir Path jdk) throws Exception {
         fakeJdk(jdk, 17, TRAINING_JDK);
-        assertThat(run(creatingCachesWith(jdk)).status()).isZero();
+        assertThat(finish(createCaches(jdk)).status()).isZero();
         var variables = Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null");
         assertThat(run(variables).out()).contains("SharedArchiveFile");
 
@@ -255,7 +258,7 @@ class ScriptTest {
     @Test
     void theAotCacheIsUsedOnlyWithItsJdkAndWithOptionsThatAllowIt(@TempDir Path jdk) throws Exception {
         fakeJdk(jdk, 25, TRAINING_JDK);
-        assertThat(run(creatingCachesWith(jdk)).status()).isZero();
+        assertThat(finish(createCaches(jdk)).status()).isZero();
         var caches = jvmCaches("25");
         assertThat(caches.resolve("hot-methods")).hasContent("a/Put.often(La/Key;)[B\na/Start.often()V");
 
@@ -279,16 +282,16 @@ class ScriptTest {
         var otherBuild = Files.createDirectories(home.resolve("lib/cache/old-21"));
         var otherUpdate = Files.createDirectories(jvmCaches("21.0.1"));
         var otherJdk = Files.createDirectories(jvmCaches("25"));
-        assertThat(run(creatingCachesWith(jdk)).err()).hasLineCount(2);
+        assertThat(finish(createCaches(jdk)).err()).hasLineCount(2);
         assertThat(List.of(otherBuild, otherUpdate)).noneMatch(Files::exists);
         assertThat(otherJdk).exists();
         var cache = Files.writeString(jvmCaches("21").resolve("kvorum.jsa"), "earlier");
 
-        assertThat(run(creatingCachesWith(jdk))).isEqualTo(new Ended(0, "", ""));
+        assertThat(finish(createCaches(jdk))).isEqualTo(new Ended(0, "", ""));
         assertThat(cache).hasContent("earlier");
 
         Files.createFile(jdk.resolve("bin/java.rejects"));
-        assertThat(run(creatingCachesWith(jdk)).status()).isZero();
+        assertThat(finish(createCaches(jdk)).status()).isZero();
         assertThat(cache).hasContent("made");
     }
 
@@ -297,7 +300,7 @@ class ScriptTest {
         fakeJdk(jdk, 25, "echo reason; exit 1");
 
         for (int attempt = 0; attempt < 3; attempt++) {
-            var ended = run(creatingCachesWith(jdk));
+            var ended = finish(createCaches(jdk));
             assertThat(ended.status()).isOne();
             assertThat(ended.err()).contains("the training run failed", "/kvorum.aot.log");
             assertThat(ended.err().lines()).allMatch(line -> line.startsWith("{\"level\":"));
@@ -307,21 +310,30 @@ class ScriptTest {
                 .isDirectoryNotContaining(file -> !file.toString().endsWith(".log"));
     }
 
-    @Test
-    void aLaterJdkGetsNoAotCacheIfTheTrialStartFails(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 99, TRAINING_JDK);
-        Files.createFile(jdk.resolve("bin/java.rejects"));
-        assertThat(run(creatingCachesWith(jdk)).status()).isOne();
+    @ParameterizedTest
+    @ValueSource(strings = {"kvorum", "kvorumctl", "kvorumutl"})
+    void anUntestedJdkGetsOnlyStableOptions(String program, @TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 26, "for word; do case $word in @*) cat \"${word#@}\" ;; *) echo \"$word\" ;; esac; done");
+        var stable = """
+                CompileThresholdScaling ExitOnOutOfMemoryError InitialRAMPercentage MaxDirectMemorySize MaxRAMPercentage
+                OnOutOfMemoryError ParallelGCThreads TieredStopAtLevel UnlockDiagnosticVMOptions
+                UnlockExperimentalVMOptions UseG1GC UseParallelGC UsePerfData UseSerialGC""";
 
-        assertThat(run(Map.of("KVORUM_JAVA_HOME", jdk.toString())).out())
-                .contains("-XX:SharedArchiveFile=")
-                .doesNotContain("AOT");
+        var arguments =
+                argumentsOf(program, Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
+
+        assertThat(Pattern.compile("-XX:[+-]?(\\w+)")
+                        .matcher(arguments)
+                        .results()
+                        .map(found -> found.group(1)))
+                .isNotEmpty()
+                .isSubsetOf(stable.split("\\s", -1));
     }
 
     @Test
     void aSignalEndsTheCommandAndItsTrainingRun(@TempDir Path jdk) throws Exception {
         fakeJdk(jdk, 21, "echo $$ >\"$0.new\"; mv \"$0.new\" \"$0.pid\"; exec sleep 600");
-        var process = start(home.resolve("etcd"), creatingCachesWith(jdk));
+        var process = createCaches(jdk);
         var pid = jdk.resolve("bin/java.pid");
         while (!Files.exists(pid)) {
             assertThat(process.waitFor(10, TimeUnit.MILLISECONDS)).isFalse();
@@ -444,20 +456,56 @@ class ScriptTest {
                 .doesNotContain("other users");
     }
 
-    @Test
-    void aJdkThatOthersCanWriteToIsNotSelected(@TempDir Path user) throws Exception {
-        var jdk = user.resolve(".sdkman/candidates/java/97");
-        fakeJdk(jdk, 97, "exit 42");
-        // whatever the umask is
-        for (var path = jdk.resolve("bin/java");
-                !path.equals(user);
-                path = path.resolve("..").normalize()) {
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
-        }
-        assertThat(run(Map.of("HOME", user.toString()), "--help").status()).isEqualTo(42);
+    /** Runs commands in a directory with a copy of the scripts, which does not find the JDKs of this machine. */
+    private static String isolated(Path directory, String commands) throws Exception {
+        var script = """
+                cd "$1"; umask 022; mkdir kvorum path; cp -R "$0/bin" "$0/lib" kvorum
+                sed '/for jdk in/s, /, /nonexistent/,g' "$0/lib/java.sh" >kvorum/lib/java.sh
+                program() { printf '#!/bin/sh\\n%s\\n' "$2" >"$1"; chmod +x "$1"; }
+                jdk() {
+                    jdk=$PWD/$2/$1; mkdir -p "$jdk/bin"; echo "JAVA_VERSION=\\"$1\\"" >"$jdk/release"
+                    program "$jdk/bin/java" "echo $1 \\"\\$@\\""
+                }
+                installed() { for version; do jdk "$version" .sdkman/candidates/java; done; }
+                variable() { jdk "$2" own; export "$1=$jdk"; }
+                link() { jdk "$1" own; ln -sf "$jdk/bin/java" path/java; }
+                stub() { jdk "$1" 'with space'; program path/java "echo '    java.home = $jdk' >&2"; }
+                program path/java 'exit 1'
+                export HOME="$PWD" PATH="$PWD/path:$PATH"
+                """;
+        var ended =
+                finish(start(Path.of("sh"), Map.of(), "-ec", script + commands, home.toString(), directory.toString()));
+        return ended.out() + ended.err();
+    }
 
-        Files.setPosixFilePermissions(jdk, PosixFilePermissions.fromString("rwxrwxrwx"));
-        assertThat(run(Map.of("HOME", user.toString()), "--help").status()).isZero();
+    @ParameterizedTest
+    @CsvSource({
+        "17, variable KVORUM_JAVA_HOME 17; variable JAVA_HOME 21; installed 25",
+        "17, variable JAVA_HOME 17; link 21; installed 25",
+        "28, variable JAVA_HOME 28; installed 25",
+        "25, variable JAVA_HOME 1.8.0; installed 25",
+        "25, link 17; installed 21 25 28-ea",
+        "17, link 28; installed 17",
+        "26, installed 11 26 28-ea",
+        "17, installed 17 25; chmod 777 $jdk",
+        "21, stub 21",
+        "21, stub 21; installed 28",
+        "kvorumctl: needs, stub 11",
+        "kvorumctl: needs, variable KVORUM_JAVA_HOME 11; variable JAVA_HOME 17"
+    })
+    void selectsTheJdk(String expected, String machine, @TempDir Path directory) throws Exception {
+        assertThat(isolated(directory, machine + "; kvorum/bin/kvorumctl")).startsWith(expected + " ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"data, tmp", "data/member data/.cache, tmp", "data/.cache, data/.cache"})
+    void theCacheIsNotInADataDirectoryThatIsHome(String existing, String expected, @TempDir Path directory)
+            throws Exception {
+        var commands = "link 17; touch kvorum/cache; mkdir -p tmp " + existing
+                + "; HOME=$PWD/data TMPDIR=$PWD/tmp kvorum/bin/kvorum";
+
+        assertThat(isolated(directory, commands))
+                .contains("-Dkvorum.cache=" + directory.toRealPath().resolve(expected));
     }
 
     @ParameterizedTest
@@ -467,7 +515,7 @@ class ScriptTest {
         var script = """
                 cd 'with space'; mkdir kvorum; cp -R "$0/bin" "$0/lib" kvorum
                 export HOME="$PWD" KVORUM_JAVA_HOME="$PWD/jdk" KVORUM_CACHE_DIR="$PWD/cache"
-                KVORUM_ARCHIVE=only kvorum/bin/kvorum
+                kvorum/bin/kvorum create-caches
                 KVORUM_ARCHIVE= "kvorum/bin/$1"
                 """;
         var builder = new ProcessBuilder("sh", "-ec", script, home.toRealPath().toString(), program);

@@ -42,6 +42,7 @@ final class ArchivesTest {
                         top + "LICENSE",
                         top + "README.md",
                         top + "bin/kvorum",
+                        top + "bin/kvorum.cmd",
                         top + "bin/kvorumutl",
                         top + "conf/kvorum.yml",
                         top + "docs/operate/cluster.md",
@@ -123,7 +124,7 @@ final class ArchivesTest {
             assertThat(new String(contentOf(laidDown, "/usr/lib/systemd/system/" + unit), StandardCharsets.UTF_8))
                     .contains("ExecStart=/usr/bin/kvorum\n", "User=kvorum\n", "EnvironmentFile=", "/etc/kvorum/")
                     .contains("StateDirectory=", "KVORUM_CACHE_DIR=/var/cache/", "ETCD_SHELL_SOCKET=true\n")
-                    .doesNotContain("DynamicUser", "/opt/", "/etc/default", "KVORUM_ARCHIVE", "ETCD_AUTO_REPAIR");
+                    .doesNotContain("DynamicUser", "/opt/", "/etc/default", "create-caches", "ETCD_AUTO_REPAIR");
         }
         assertThat(text("conffiles")).isEqualTo("/etc/kvorum/kvorum.env\n");
         assertThat(names(laidDown)).contains("./etc/kvorum/kvorum.env");
@@ -132,7 +133,7 @@ final class ArchivesTest {
     @Test
     void packageCreatesTheJvmCachesAtInstallationAndForANewJdk() {
         assertThat(laidDown).noneMatch(entry -> entry.name().contains("/lib/cache"));
-        assertThat(text("postinst")).contains("KVORUM_ARCHIVE=only", "triggered");
+        assertThat(text("postinst")).contains("kvorum create-caches", "triggered");
         assertThat(text("triggers")).contains("interest-noawait /usr/lib/jvm");
     }
 

@@ -13,7 +13,7 @@ final class IdleCollections {
 
     private static final String OPTION = "G1PeriodicGCInterval";
 
-    /** The interval in {@code lib/jvm/kvorum.options}. Any other one is the operator's choice. */
+    /** The interval in {@code lib/jvm/kvorum-until-jdk25.options}. Any other one is the operator's choice. */
     private static final long INTERVAL_MILLIS = 10_000;
 
     /** The collections continue for so many intervals after a load. */

@@ -1,0 +1,7 @@
+@echo off
+rem SPDX-License-Identifier: Apache-2.0
+rem A command-line client with the commands of etcdctl; see kvorumctl --help.
+setlocal
+call "%~dp0..\lib\java.cmd" kvorumctl
+%_java% -jar "%_home%\lib\kvorumctl.jar" %*
+exit /b %ERRORLEVEL%
