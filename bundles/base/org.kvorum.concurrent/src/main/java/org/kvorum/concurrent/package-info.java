@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Event loops, monotonic time, and helpers for futures and retries. Nothing here starts a thread or reads a clock. */
+/**
+ * Event loops, monotonic time, and helpers for futures and retries. Only {@link Uninterruptible} starts threads, and
+ * nothing reads a clock.
+ */
 @Export(attribute = {"x-internal:=true", Internal.MODULES})
 @Version("0.1.0")
 @NullMarked

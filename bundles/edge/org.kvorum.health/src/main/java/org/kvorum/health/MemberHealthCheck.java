@@ -9,6 +9,7 @@ import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
+import org.kvorum.concurrent.Uninterruptible;
 
 /** One health check of one member. Blocks until the member has responded. */
 final class MemberHealthCheck implements HealthCheck {
@@ -26,7 +27,7 @@ final class MemberHealthCheck implements HealthCheck {
     @Override
     public Result execute() {
         try {
-            return check.run(member)
+            return Uninterruptible.call(() -> check.run(member))
                     .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .map(wrong -> new Result(Result.Status.CRITICAL, wrong))
                     .orElseGet(() -> new Result(Result.Status.OK, check.id() + " ok"));

@@ -21,14 +21,12 @@ import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.support.RequestChecks;
 
-/** Passes requests to a member in the same process. Thread-safe. */
+/** Passes requests to a member in the same process. Thread-safe, but only for the member's own threads. */
 public final class LocalKeyValue implements KvClient {
-    /** The same as etcd's default. */
-    private static final int TXN_OPS_MAX = 128;
 
     private final KvorumMember member;
     private final Supplier<Caller> caller;
-    private final RequestChecks checks = new RequestChecks(TXN_OPS_MAX);
+    private final RequestChecks checks;
 
     /**
      * Creates the service.
@@ -38,6 +36,7 @@ public final class LocalKeyValue implements KvClient {
     public LocalKeyValue(KvorumMember member, Supplier<Caller> caller) {
         this.caller = caller;
         this.member = member;
+        this.checks = new RequestChecks(member.keys().txnOpsMax());
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
@@ -14,26 +14,35 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.LeaseState;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.spi.AbstractLeases;
 import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
+import org.kvorum.concurrent.Uninterruptible;
 
 /** Passes requests to the member. */
 final class LocalLeases extends AbstractLeases {
     private final KvorumMember member;
     private final RandomGenerator random;
+    private final Executor application;
     private final Set<CompletableFuture<?>> revocations = ConcurrentHashMap.newKeySet();
 
     LocalLeases(KvorumMember member, ClientRuntime runtime) {
         super(runtime);
         this.member = member;
+        this.application = runtime.scheduler();
         this.random = runtime.scheduler().random();
     }
 
     @Override
     public CompletableFuture<LeaseState> grant(Duration ttl) {
+        return ClientFuture.of(grantHeld(ttl), application);
+    }
+
+    @Override
+    protected CompletableFuture<LeaseState> grantHeld(Duration ttl) {
         long id = random.nextLong(1, Long.MAX_VALUE);
         return propose(new LeaseGrantRequest(seconds(ttl), id)).thenApply(applied -> {
             var granted = Duration.ofSeconds(((ApplyResult.LeaseGranted) applied).ttlSeconds());
@@ -43,6 +52,16 @@ final class LocalLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<Duration> renew(long id) {
+        return ClientFuture.of(renewal(id), application);
+    }
+
+    @Override
+    protected CompletableFuture<Duration> renewHeld(LeaseState lease, Duration timeout) {
+        return renewal(lease.id());
+    }
+
+    /** Does not use the storage engine, and must not wait for reads that do. */
+    private CompletableFuture<Duration> renewal(long id) {
         return ClientExceptions.convert(
                 member.leases().renewLease(id, Caller.process()).thenApply(ttl -> {
                     if (ttl <= 0) {
@@ -53,8 +72,13 @@ final class LocalLeases extends AbstractLeases {
     }
 
     @Override
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     public CompletableFuture<Void> revoke(long id) {
+        return ClientFuture.of(revokeHeld(id), application);
+    }
+
+    @Override
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    protected CompletableFuture<Void> revokeHeld(long id) {
         var revocation = propose(new LeaseRevokeRequest(id));
         revocations.add(revocation);
         var unused = revocation.whenComplete((applied, failure) -> revocations.remove(revocation));
@@ -63,15 +87,12 @@ final class LocalLeases extends AbstractLeases {
 
     /** Blocks until the running revocations have ended, or the time has passed. */
     void awaitRevocations(Duration limit) {
-        CompletableFuture.allOf(revocations.toArray(CompletableFuture<?>[]::new))
-                .exceptionally(reportedToCaller -> null)
-                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
+        Uninterruptible.await(CompletableFuture.allOf(revocations.toArray(CompletableFuture<?>[]::new)), limit);
     }
 
     @Override
     public CompletableFuture<LeaseState> state(long id, boolean keys) {
-        return ClientExceptions.convert(
+        return forApplication(
                 member.leases().leaseTimeToLive(id, keys, Caller.process()).thenApply(info -> {
                     if (info.remainingSeconds() < 0) {
                         throw gone();
@@ -86,11 +107,15 @@ final class LocalLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<List<Long>> all() {
-        return ClientExceptions.convert(member.leases().leaseIds(Caller.process()));
+        return forApplication(member.leases().leaseIds(Caller.process()));
     }
 
     private CompletableFuture<ApplyResult> propose(Command command) {
-        return ClientExceptions.convert(member.propose(command, Caller.process()));
+        return ClientExceptions.convert(member.keys().submit(() -> member.propose(command, Caller.process())));
+    }
+
+    private <T> CompletableFuture<T> forApplication(CompletableFuture<T> response) {
+        return ClientFuture.of(ClientExceptions.convert(response), application);
     }
 
     private static KvorumException gone() {

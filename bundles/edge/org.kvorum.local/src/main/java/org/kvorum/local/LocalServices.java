@@ -25,13 +25,13 @@ public final class LocalServices extends AbstractClient {
 
     /** Creates the client with a custom scheduler, which it closes when it is closed. */
     public LocalServices(KvorumMember member, Scheduler scheduler) {
-        this(member, new LocalKeyValue(member, Caller::process), new ClientRuntime(scheduler));
+        this(member, new ClientRuntime(scheduler));
     }
 
-    private LocalServices(KvorumMember member, LocalKeyValue keyValue, ClientRuntime runtime) {
+    private LocalServices(KvorumMember member, ClientRuntime runtime) {
         super(
-                keyValue,
-                keyValue,
+                new SubmittedKeyValue(member, runtime.scheduler()),
+                new SubmittedKeyValue(member, null),
                 new Watches(
                         new HubSource(member, Caller::process),
                         runtime,

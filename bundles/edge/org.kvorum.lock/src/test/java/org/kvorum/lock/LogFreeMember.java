@@ -183,6 +183,16 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
     }
 
     @Override
+    public int txnOpsMax() {
+        return 128;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
+        return request.get();
+    }
+
+    @Override
     public long wholeResponseBytes() {
         return Integer.MAX_VALUE;
     }

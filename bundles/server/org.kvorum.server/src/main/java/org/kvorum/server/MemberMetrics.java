@@ -6,6 +6,7 @@ import java.util.function.IntSupplier;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.Uninterruptible;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.FeatureGate;
 
@@ -69,7 +70,8 @@ final class MemberMetrics {
                 "kvorum_storage_disk_bytes",
                 "Disk space used by the storage engine, in bytes.",
                 NO_LABELS,
-                () -> backend.diskBytes());
+                // Any bundle may read the metrics.
+                () -> Uninterruptible.call(backend::diskBytes));
         metrics.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", NO_LABELS, () -> member.keys()
                 .count());
         metrics.gauge(

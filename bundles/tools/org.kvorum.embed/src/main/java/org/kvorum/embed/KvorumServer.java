@@ -24,6 +24,7 @@ import org.kvorum.api.rpc.ClientEdgeFactory.Edge;
 import org.kvorum.api.rpc.RpcServiceFactory;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.concurrent.Uninterruptible;
 import org.kvorum.local.LocalServices;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A member in this JVM that serves all etcd clients: gRPC, the JSON gateway, health and metrics on its client URLs, and
  * other members on its peer URLs. Several servers can run in one JVM. Their threads keep the JVM alive until they are
- * closed. Thread-safe, but must not be called on the server's own threads (deadlock).
+ * closed. Thread-safe. Interrupting a caller does not affect a running server.
  */
 public final class KvorumServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvorumServer.class);
@@ -107,6 +108,10 @@ public final class KvorumServer implements AutoCloseable {
      * @throws KvorumServerException if it cannot start; nothing is left open then
      */
     public static KvorumServer launch(KvorumConfig config) {
+        return Uninterruptible.call(() -> open(config));
+    }
+
+    private static KvorumServer open(KvorumConfig config) {
         try {
             Libraries.check();
             var parts = new ServiceLoaderParts();
@@ -204,10 +209,13 @@ public final class KvorumServer implements AutoCloseable {
 
     /**
      * Completes when clients are served; fails with a {@link KvorumServerException} if that is impossible. Dependent
-     * stages may close the server, but must not block otherwise.
+     * stages may block, and may close the server.
      */
     public CompletableFuture<KvorumServer> ready() {
-        return ready.copy();
+        if (ready.isDone()) {
+            return ready.copy();
+        }
+        return ready.whenCompleteAsync((server, failure) -> {}, task -> new Thread(task, "kvorum-ready").start());
     }
 
     /**
@@ -296,8 +304,10 @@ public final class KvorumServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        started.stepDown();
-        end(StartedMember::close);
+        Uninterruptible.run(() -> {
+            started.stepDown();
+            end(StartedMember::close);
+        });
     }
 
     /**
@@ -305,7 +315,7 @@ public final class KvorumServer implements AutoCloseable {
      * writes are on disk, unless {@code unsafe-no-fsync} is set or the engine is not durable.
      */
     public void kill() {
-        end(StartedMember::abort);
+        Uninterruptible.run(() -> end(StartedMember::abort));
     }
 
     private void end(Consumer<StartedMember> how) {
@@ -324,22 +334,13 @@ public final class KvorumServer implements AutoCloseable {
                     closing.close();
                 }
                 how.accept(started);
-                endLoop();
+                loop.close();
             } finally {
                 over.complete(null);
             }
             ready.completeExceptionally(closedEarly());
-        } else if (!loop.inLoop()) {
-            over.join();
-        }
-    }
-
-    private void endLoop() {
-        if (loop.inLoop()) {
-            // a callback of ready() closes the server; the loop cannot wait for its own end
-            new Thread(loop::close, "kvorum-embed-end").start();
         } else {
-            loop.close();
+            over.join();
         }
     }
 }

@@ -73,7 +73,7 @@ class RefusalTest {
         refused(
                 KvorumConfig.in(directory).engine("lightning"),
                 "no storage engine named \"lightning\" is on the class path or module path (found: bbolt,"
-                        + " memory, xodus); add the jar that provides it, or set --storage-engine to one that is available");
+                        + " memory, recording, xodus); add the jar that provides it, or set --storage-engine to one that is available");
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.kvorum.bytes.KeyRange;
 import org.kvorum.cli.Commands;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.Uninterruptible;
 import org.kvorum.settings.Setting;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -124,7 +125,8 @@ final class Candidates {
             var from = range.key();
             for (int i = 0; i < KEYS_MAX; i++) {
                 var first = new RangeRequest(from, range.rangeEnd(), 1, 0, 0, 0, true, true, false, 0, 0, 0, 0);
-                if (!(BlockingCalls.of(keys.range(first, Caller.process()), 1) instanceof RangeResult.Rows rows)
+                if (!(BlockingCalls.of(keys.submit(() -> keys.range(first, Caller.process())), 1)
+                                instanceof RangeResult.Rows rows)
                         || rows.kvs().isEmpty()) {
                     return found;
                 }
@@ -152,7 +154,7 @@ final class Candidates {
 
     private List<String> engines() {
         return targets.members().values().stream()
-                .flatMap(member -> member.maintenance().storage().engines().stream())
+                .flatMap(member -> Uninterruptible.call(member.maintenance()::storage).engines().stream())
                 .distinct()
                 .sorted()
                 .toList();

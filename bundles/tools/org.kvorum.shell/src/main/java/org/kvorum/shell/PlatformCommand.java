@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.concurrent.Uninterruptible;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.discovery.Discovery;
@@ -63,8 +64,9 @@ final class PlatformCommand {
     }
 
     private void member(MemberSettings settings, Optional<KvorumMember> member) {
-        var engine =
-                member.map(running -> running.maintenance().storage().engine()).orElseGet(() -> engineOfData(settings));
+        var engine = member.map(running ->
+                        Uninterruptible.call(running.maintenance()::storage).engine())
+                .orElseGet(() -> engineOfData(settings));
         var mode = settings.get(Setting.DISCOVERY_MODE);
         boolean hasEngine = services(context, StorageEngine.class, null).stream()
                 .anyMatch(service -> engine.equals(service.getProperty(StorageEngine.NAME)));

@@ -4,6 +4,7 @@ package org.kvorum.shell;
 import java.util.Locale;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.concurrent.Uninterruptible;
 
 /** {@code storage}: shows the storage engine, and switches to another one. */
 final class StorageCommand {
@@ -29,7 +30,7 @@ final class StorageCommand {
     }
 
     private static Rows status(KvorumMember member) {
-        var state = member.maintenance().storage();
+        var state = Uninterruptible.call(member.maintenance()::storage);
         var progress = state.progress()
                 .map(run -> String.format(
                         Locale.ROOT,
@@ -48,7 +49,7 @@ final class StorageCommand {
     }
 
     private static Rows list(KvorumMember member) {
-        var state = member.maintenance().storage();
+        var state = Uninterruptible.call(member.maintenance()::storage);
         var rows = new Rows("engine", "in use");
         state.engines().forEach(engine -> rows.add(engine, engine.equals(state.engine())));
         return rows;

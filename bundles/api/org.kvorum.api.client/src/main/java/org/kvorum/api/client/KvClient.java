@@ -51,7 +51,7 @@ public interface KvClient {
         return Futures.map(delete(Delete.key(key)), done -> done.deleted() > 0);
     }
 
-    /** Runs a transaction, with at most 128 operations in each branch. */
+    /** Runs a transaction, with at most {@code --max-txn-ops} operations in each branch; 128 by default. */
     CompletableFuture<TxnResult> txn(Txn request);
 
     /**

@@ -2,9 +2,8 @@
 /**
  * The Java client API for Kvorum and etcd: keys, watches, leases and locks, all obtained from a {@link Client}.
  * Implemented by {@code org.kvorum.client} over the network, and by {@code org.kvorum.local} for a member in the same
- * process. All methods are thread-safe, and only those of {@link SyncClient} block. In the same process, futures
- * complete on the member's event loops, so dependent stages must not block: use the {@code Async} methods, or call
- * {@code join} on a thread of your own.
+ * process. All methods are thread-safe, and only those of {@link SyncClient} block. Dependent stages and listeners
+ * never run on the threads of a member, and may block.
  *
  * <p>A request that is rejected, or whose outcome is unknown, completes its future with {@link KvorumException}.
  */

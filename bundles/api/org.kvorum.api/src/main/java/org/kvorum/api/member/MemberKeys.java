@@ -3,6 +3,7 @@ package org.kvorum.api.member;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KeyIndex;
@@ -77,6 +78,15 @@ public interface MemberKeys {
 
     /** Returns the size of the largest result or watch message that a client in this process may load. */
     long wholeResponseBytes();
+
+    /** Returns the value of {@code --max-txn-ops}. */
+    int txnOpsMax();
+
+    /**
+     * Starts a request of an application on an event loop of the member, in the order of the calls. The other methods
+     * may enter the storage engine on the calling thread, where an interrupt would close its files.
+     */
+    <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request);
 
     /** Returns the watch API. */
     WatchHub watches();

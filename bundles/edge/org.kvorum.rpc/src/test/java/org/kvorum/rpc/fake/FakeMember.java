@@ -310,6 +310,16 @@ public final class FakeMember
     }
 
     @Override
+    public int txnOpsMax() {
+        return 128;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
+        return request.get();
+    }
+
+    @Override
     public long wholeResponseBytes() {
         return Integer.MAX_VALUE;
     }

@@ -19,6 +19,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.concurrent.Uninterruptible;
 import org.kvorum.server.MemberStart;
 import org.kvorum.server.RunningMember;
 import org.kvorum.server.cluster.RemovedException;
@@ -48,6 +49,8 @@ import org.slf4j.MarkerFactory;
 /**
  * Runs one member in the OSGi framework. Starts it when its storage engine and its extensions are available, and for
  * the first start its discovery mode. Registers it as a service when it is ready.
+ *
+ * <p>The framework calls this class on threads of any bundle, so the data is used only through {@link Uninterruptible}.
  */
 final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<StorageEngine, StorageEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRun.class);
@@ -161,7 +164,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             if (started == null && !refused && !closing && parts.isComplete() && isWanted(engine)) {
                 inUse = engine.name();
                 var complete = MemberParts.of(parts, engine, this::engines, metrics, () -> tracer);
-                follow(MemberStart.begin(complete, config, this::discover, this::broken));
+                follow(Uninterruptible.call(() -> MemberStart.begin(complete, config, this::discover, this::broken)));
             }
         }
     }
@@ -189,7 +192,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
                 stop();
                 synchronized (lock) {
                     if (started == null && !closing) {
-                        follow(old.restart());
+                        follow(Uninterruptible.call(old::restart));
                     }
                 }
             }
@@ -199,7 +202,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     /** Returns whether this engine holds the data, or is configured for a first start. */
     private boolean isWanted(StorageEngine engine) {
         try {
-            return EngineRecord.engineOf(disk, config).equals(engine.name());
+            return Uninterruptible.call(() -> EngineRecord.engineOf(disk, config))
+                    .equals(engine.name());
         } catch (StartException e) {
             refused = true;
             failed(e);
@@ -214,7 +218,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private String engineInUse() {
         synchronized (lock) {
             return running()
-                    .map(member -> member.maintenance().storage().engine())
+                    .map(member ->
+                            Uninterruptible.call(member.maintenance()::storage).engine())
                     .orElse(inUse);
         }
     }
@@ -367,11 +372,11 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             }
             boolean wasRunning = start.running().isPresent();
             // First, because closing the client ports takes time.
-            start.stepDown();
+            Uninterruptible.run(start::stepDown);
             if (registered != null) {
                 registered.unregister();
             }
-            start.close();
+            Uninterruptible.run(start::close);
             return wasRunning;
         }
     }

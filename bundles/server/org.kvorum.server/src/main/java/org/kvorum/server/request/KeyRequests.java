@@ -3,6 +3,7 @@ package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.kv.KeyIndex;
@@ -21,6 +22,7 @@ import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.server.apply.Transactions;
 import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.settings.Setting;
 
 /** The requests for keys. */
 public record KeyRequests(
@@ -93,6 +95,18 @@ public record KeyRequests(
     @Override
     public long compactRevision() {
         return store.compactRevision();
+    }
+
+    @Override
+    public int txnOpsMax() {
+        return (int) Math.min(runtime.options().get(Setting.MAX_TXN_OPS), Integer.MAX_VALUE);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
+        return dispatcher.unlessStopped(() -> runtime.lifecycle()
+                .track(CompletableFuture.supplyAsync(request, runtime.loops().smallReads())
+                        .thenCompose(response -> response)));
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.kvorum.concurrent.EventLoop;
  * @param commit writes to the storage engine
  * @param watch distributes events
  * @param background runs what may block or take long: compactions, snapshots, the scrub
- * @param smallReads runs the small reads that have waited for the consensus, and have no connection
+ * @param smallReads runs the small reads that have no connection, and starts the requests of in-process clients
  * @param jobs runs the long jobs of requests, such as hashes, which must not delay a snapshot installation
  * @param reads run large reads
  */

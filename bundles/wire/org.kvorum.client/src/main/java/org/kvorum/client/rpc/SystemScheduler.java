@@ -4,7 +4,6 @@ package org.kvorum.client.rpc;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,8 +29,8 @@ final class SystemScheduler implements Scheduler {
 
     private final Random random = new Random();
     private final @Nullable Executor application;
-    private final ExecutorService futures = pool("kvorum-client-future");
-    private final ExecutorService listeners = pool("kvorum-client-listener");
+    private final ThreadPoolExecutor futures = pool("kvorum-client-future");
+    private final ThreadPoolExecutor listeners = pool("kvorum-client-listener");
     private final ScheduledThreadPoolExecutor timers =
             new ScheduledThreadPoolExecutor(1, threads("kvorum-client-timer"), new ThreadPoolExecutor.DiscardPolicy());
 
@@ -53,15 +52,15 @@ final class SystemScheduler implements Scheduler {
         }
     }
 
-    /** After the shutdown, tasks run on the calling thread, so that every future still completes. */
-    private ExecutorService pool(String name) {
+    private ThreadPoolExecutor pool(String name) {
         var queue = new HandOffQueue();
         var checking = new AtomicBoolean();
         return new ThreadPoolExecutor(
                 0, POOL_THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads(name), (task, pool) -> {
                     queue.put(task);
-                    if (pool.isShutdown() && queue.remove(task)) {
-                        task.run();
+                    if (pool.getPoolSize() == 0 && queue.remove(task)) {
+                        // All threads have ended meanwhile.
+                        pool.execute(task);
                     } else if (!checking.getAndSet(true)) {
                         long completed = pool.getCompletedTaskCount();
                         schedule(STALL_TIME, () -> {
@@ -140,7 +139,8 @@ final class SystemScheduler implements Scheduler {
     @Override
     public void close() {
         timers.shutdown();
-        futures.shutdown();
-        listeners.shutdown();
+        // No shutdown: late futures must still complete, and not on the calling thread, which may be one of a member.
+        futures.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        listeners.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 }

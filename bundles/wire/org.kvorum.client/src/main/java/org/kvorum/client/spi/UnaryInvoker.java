@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -21,6 +20,7 @@ import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.rpc.ClusterHistory;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.concurrent.Uninterruptible;
 
 /** The unary calls of one client. Their futures complete on the client's own threads, which must not block. */
 @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
@@ -119,10 +119,7 @@ public final class UnaryInvoker {
 
     /** Waits for the running calls, because they may release a lock. */
     void awaitRunning(Duration limit) {
-        CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
-                .exceptionally(reportedToCaller -> null)
-                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
+        Uninterruptible.await(CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)), limit);
     }
 
     /** Fails the running calls and all later ones. */

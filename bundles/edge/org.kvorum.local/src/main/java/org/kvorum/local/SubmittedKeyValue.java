@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.local;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.Delete;
+import org.kvorum.api.client.DeleteResult;
+import org.kvorum.api.client.Get;
+import org.kvorum.api.client.GetResult;
+import org.kvorum.api.client.KvClient;
+import org.kvorum.api.client.Put;
+import org.kvorum.api.client.PutResult;
+import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnResult;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.client.rpc.ClientFuture;
+
+/** Takes requests from any thread, and runs them on the threads of the member. */
+final class SubmittedKeyValue implements KvClient {
+    private final MemberKeys keys;
+    private final KvClient direct;
+    private final @Nullable Executor application;
+
+    /**
+     * Creates the service.
+     *
+     * @param application completes the futures; {@code null} for the client's own requests, whose stages do not block
+     */
+    SubmittedKeyValue(KvorumMember member, @Nullable Executor application) {
+        this.keys = member.keys();
+        this.direct = new LocalKeyValue(member, Caller::process);
+        this.application = application;
+    }
+
+    @Override
+    public CompletableFuture<GetResult> get(Get request) {
+        return submit(() -> direct.get(request));
+    }
+
+    @Override
+    public CompletableFuture<PutResult> put(Put request) {
+        return submit(() -> direct.put(request));
+    }
+
+    @Override
+    public CompletableFuture<DeleteResult> delete(Delete request) {
+        return submit(() -> direct.delete(request));
+    }
+
+    @Override
+    public CompletableFuture<TxnResult> txn(Txn request) {
+        return submit(() -> direct.txn(request));
+    }
+
+    @Override
+    public CompletableFuture<Long> compact(long revision, boolean physical) {
+        return submit(() -> direct.compact(revision, physical));
+    }
+
+    private <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
+        var response = ClientExceptions.convert(keys.submit(request));
+        return application == null ? response : ClientFuture.of(response, application);
+    }
+}
