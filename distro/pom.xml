@@ -410,8 +410,7 @@
                   <manifest>
                     <attribute name="Main-Class" value="org.kvorum.launcher.Main"/>
                     <attribute name="Class-Path" value="${kvorum.classes}"/>
-                    <attribute name="Add-Opens" value="java.base/java.lang java.base/sun.nio.ch java.base/sun.security.ssl"/>
-                    <attribute name="Add-Exports" value="java.base/sun.nio.ch"/>
+                    <attribute name="Add-Opens" value="java.base/java.lang java.base/sun.security.ssl"/>
                     <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>

@@ -17,10 +17,8 @@
   <properties>
     <!-- These tests wait for real frameworks, so they need more time. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
-    <!--
-      The same JVM access as in the distribution, and a fast compiler, because each framework runs only for seconds.
-    -->
-    <virtual.machine>-XX:TieredStopAtLevel=1 -ea:org.kvorum... --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/sun.nio.ch=ALL-UNNAMED</virtual.machine>
+    <!-- A fast compiler, because each framework runs only for seconds. -->
+    <virtual.machine>-XX:TieredStopAtLevel=1 -ea:org.kvorum...</virtual.machine>
   </properties>
 
   <dependencies>

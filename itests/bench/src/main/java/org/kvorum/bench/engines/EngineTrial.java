@@ -57,8 +57,6 @@ public record EngineTrial(String heap, String classPath, Duration limit) {
                 "-Xmx" + heap,
                 // the same options as in the distribution
                 "-XX:+UseG1GC",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path") + (classPath.isEmpty() ? "" : File.pathSeparator + classPath),
                 EngineProcess.class.getName(),

@@ -75,11 +75,6 @@ class ProgramTest {
                         "-XX:TieredStopAtLevel=1",
                         "-p",
                         classes() + File.pathSeparator + path,
-                        // the Xodus engine needs this JDK package to keep its files open when threads are interrupted
-                        "--add-opens",
-                        "java.base/sun.nio.ch=org.kvorum.xodus",
-                        "--add-exports",
-                        "java.base/sun.nio.ch=org.kvorum.xodus",
                         "-m",
                         MODULE + "/" + MODULE + ".Main",
                         directory.resolve("data").toString(),

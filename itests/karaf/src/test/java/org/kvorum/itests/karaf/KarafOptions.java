@@ -69,7 +69,6 @@ final class KarafOptions {
         for (var names : List.of(Page.PORTS, List.of("page", "kvorum.version"))) {
             names.forEach(name -> options.add(systemProperty(name).value(System.getProperty(name))));
         }
-        options.add(vmOptions(Page.blocks("options").get(0).strip().split("\\s+")));
         Page.blocks("properties").get(0).lines().forEach(line -> {
             var setting = line.split("=", 2);
             options.add(editConfigurationFilePut("etc/system.properties", setting[0], setting[1]));

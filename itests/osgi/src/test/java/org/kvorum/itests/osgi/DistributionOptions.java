@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.osgi;
 
-import static org.ops4j.pax.exam.CoreOptions.bootDelegationPackage;
 import static org.ops4j.pax.exam.CoreOptions.bundle;
 import static org.ops4j.pax.exam.CoreOptions.composite;
 import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
@@ -41,7 +40,6 @@ final class DistributionOptions {
         }
         seat.properties()
                 .forEach((name, value) -> options.add(frameworkProperty(name).value(value)));
-        options.add(bootDelegationPackage("sun.nio.ch"));
         options.add(systemProperty("kvorum.log.outputs")
                 .value(seat.directory().resolveSibling(seat.name() + ".log").toString()));
         options.add(junitBundles());

@@ -74,7 +74,6 @@ final class KvorumFramework implements AutoCloseable {
                 Constants.FRAMEWORK_STORAGE,
                 seat.directory().resolve("framework").toString());
         settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
-        settings.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.nio.ch");
         settings.put("felix.cm.dir", seat.directory().resolve("config").toString());
         settings.put("felix.fileinstall.dir", seat.directory().resolve("conf").toString());
         settings.put("felix.fileinstall.poll", "100");

@@ -30,7 +30,7 @@ final class OptionalImports {
                     "com.sun.management", "Karaf delegates it to the JDK and does not export it",
                     "com.sun.nio.file", "Karaf delegates it to the JDK and does not export it",
                     "sun.misc", "direct buffers are freed by the collector without it",
-                    "sun.nio.ch", "an interrupted thread closes the log's file without it"));
+                    "sun.nio.ch", "Xodus looks for it, but needs it only for interrupted threads"));
 
     private OptionalImports() {}
 

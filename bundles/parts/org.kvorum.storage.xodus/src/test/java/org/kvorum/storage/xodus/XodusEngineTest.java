@@ -12,11 +12,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicReference;
 import jetbrains.exodus.env.EnvironmentConfig;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.Environments;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.bytes.Bytes;
@@ -133,28 +131,6 @@ final class XodusEngineTest extends StorageEngineContract {
                     .isEqualTo(values.get(index).asByteBuffer()));
             assertThat(keys.stream().map(key -> view.get(Bucket.KEY, key)).toList())
                     .isEqualTo(values);
-        }
-    }
-
-    @Test
-    void interruptHasNoEffect() throws InterruptedException {
-        try (var store = open()) {
-            var failure = new AtomicReference<@Nullable Throwable>();
-            var thread = new Thread(() -> {
-                Thread.currentThread().interrupt();
-                try (var view = store.view()) {
-                    store.write(new WriteBatch().put(Bucket.KEY, Bytes.bigEndian(1), Bytes.utf8("value")));
-                    assertThat(view.get(Bucket.KEY, Bytes.bigEndian(1))).isNull();
-                } catch (RuntimeException | Error e) {
-                    failure.set(e);
-                }
-            });
-            thread.start();
-            thread.join();
-            assertThat(failure.get()).isNull();
-            try (var view = store.view()) {
-                assertThat(view.get(Bucket.KEY, Bytes.bigEndian(1))).isEqualTo(Bytes.utf8("value"));
-            }
         }
     }
 

@@ -328,8 +328,6 @@ public final class OsgiContainer {
             slot.invalidate();
             settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         }
-        // Xodus needs this JDK package to protect its files from interrupted threads
-        settings.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.nio.ch");
         settings.put("ds.cache.metadata", "true");
         // the slot has its own lock
         settings.put("felix.cache.locking", "false");
