@@ -43,7 +43,7 @@ public final class Backpressure {
      * Blocks until the connection can take more. Only for the thread of {@link LargeMessageSender.Sink#stream}.
      *
      * @throws CancellationException if the client has canceled the call
-     * @throws IOException if it does not read for too long, or the server stops
+     * @throws IOException if it does not read for too long
      */
     public void awaitReady() throws IOException {
         producers.release();
@@ -71,7 +71,7 @@ public final class Backpressure {
                 wait(POLL_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IOException("the server is being stopped", e);
+                throw new IOException("interrupted while waiting for the client to read", e);
             }
         }
         throw new CancellationException();

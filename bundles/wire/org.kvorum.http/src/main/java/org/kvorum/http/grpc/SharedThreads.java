@@ -123,10 +123,13 @@ final class SharedThreads implements AutoCloseable {
         }
     }
 
-    /** Interrupts the running tasks, and forgets the others. */
+    /**
+     * Forgets the waiting tasks. The running ones end with their calls: an interrupt would close the database file that
+     * they read.
+     */
     @Override
     public synchronized void close() {
         closed = true;
-        threads.shutdownNow();
+        threads.shutdown();
     }
 }
