@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,8 @@ import org.kvorum.spi.storage.WriteBatch;
 /**
  * The contract of {@link StorageEngine} as tests. Every engine must pass them: extend this class and return the engine
  * from {@link #engine()}. Durability tests run only for durable engines.
+ *
+ * <p>These tests cannot detect a missing fsync, because the operating system keeps the writes of a killed process.
  */
 public abstract class StorageEngineContract {
     private static final long CACHE_BYTES = 32 << 20;
@@ -56,7 +59,10 @@ public abstract class StorageEngineContract {
     /** Called by subclasses. */
     protected StorageEngineContract() {}
 
-    /** Returns the engine to test, either the same or a new one each time. */
+    /**
+     * Returns the engine to test, either the same or a new one each time. For a durable engine, a second JVM also calls
+     * this, without JUnit: it creates the subclass with its constructor without parameters, and runs no setup methods.
+     */
     protected abstract StorageEngine engine();
 
     @Test
@@ -613,7 +619,14 @@ public abstract class StorageEngineContract {
     }
 
     @Test
-    void whatWasWrittenSurvivesAKill() throws IOException {
+    @Tag("process")
+    void batchesSurviveAKillAtomically(@TempDir Path directory) throws IOException, InterruptedException {
+        assumeTrue(engine().durable(), "the engine is not durable");
+        KilledWriters.check(this, directory);
+    }
+
+    @Test
+    void batchIsInTheFilesWhenWriteReturns() throws IOException {
         assumeTrue(engine().durable(), "the engine is not durable");
         var directory = temporary.resolve("killed");
         try (var store = engine().open(options(directory))) {
@@ -869,7 +882,7 @@ public abstract class StorageEngineContract {
         return engine().open(options(temporary.resolve("store")));
     }
 
-    private static StoreOptions options(Path directory) {
+    static StoreOptions options(Path directory) {
         return new StoreOptions(directory, CACHE_BYTES, true);
     }
 
@@ -906,7 +919,7 @@ public abstract class StorageEngineContract {
         return model.computeIfAbsent(bucket, unused -> new TreeMap<>());
     }
 
-    private static Map<Bytes, Bytes> all(StoreView view, Bucket bucket) {
+    static Map<Bytes, Bytes> all(StoreView view, Bucket bucket) {
         return range(view, bucket, Bytes.EMPTY, Bytes.EMPTY);
     }
 
