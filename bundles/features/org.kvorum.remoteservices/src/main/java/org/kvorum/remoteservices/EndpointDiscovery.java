@@ -2,14 +2,11 @@
 package org.kvorum.remoteservices;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.json.Json;
-import org.apache.felix.cm.json.Configurations;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.client.recipe.RecipeSupervisor;
@@ -118,11 +115,8 @@ public final class EndpointDiscovery {
     }
 
     private static Optional<EndpointDescription> decode(KvEntry entry) {
-        try (var json = Json.createReader(new StringReader(entry.text()))) {
-            return Optional.of(new EndpointDescription(Configurations.buildReader()
-                    .withIdentifier(entry.keyText())
-                    .build(json.readObject())
-                    .readConfiguration()));
+        try {
+            return Optional.of(EndpointJson.decode(entry.text()));
         } catch (IOException | RuntimeException | StackOverflowError e) {
             LOG.atWarn()
                     .addKeyValue("key", entry.keyText())

@@ -1,23 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.remoteservices;
 
-import java.io.IOException;
-import java.io.StringWriter;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import org.apache.felix.cm.json.Configurations;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Put;
 import org.kvorum.client.recipe.RecipeSupervisor;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.remoteserviceadmin.EndpointDescription;
@@ -93,14 +86,13 @@ final class EndpointPublisher implements ServiceFactory<EndpointEventListener>, 
     private synchronized void publish(Bundle owner, EndpointDescription endpoint) {
         var id = endpoint.getId();
         var old = Optional.ofNullable(publications.get(id));
-        var json = new StringWriter();
+        String value;
         try {
-            Configurations.buildWriter().build(json).writeConfiguration(FrameworkUtil.asDictionary(portable(endpoint)));
-        } catch (IOException | RuntimeException e) {
+            value = EndpointJson.encode(endpoint);
+        } catch (RuntimeException e) {
             failed(id, e.toString());
             return;
         }
-        var value = json.toString();
         if (closed || old.filter(known -> known.value().equals(value)).isPresent()) {
             return;
         }
@@ -108,21 +100,6 @@ final class EndpointPublisher implements ServiceFactory<EndpointEventListener>, 
                 client, Put.of(prefix + id, value), ttl, error -> failed(id, error.getMessage()));
         publications.put(id, new Publication(owner, value, registration, old));
         registration.start(written -> written(id, registration));
-    }
-
-    /** Returns the properties in types that JSON preserves. Other values become strings. */
-    private static Map<String, Object> portable(EndpointDescription endpoint) {
-        var properties = new TreeMap<String, Object>();
-        endpoint.getProperties().forEach((name, value) -> {
-            boolean known = value instanceof Number
-                    || value instanceof Boolean
-                    || value instanceof Character
-                    || value.getClass().isArray();
-            properties.put(
-                    name,
-                    value instanceof Collection<?> values ? new ArrayList<>(values) : known ? value : value.toString());
-        });
-        return properties;
     }
 
     private synchronized void written(String id, RecipeSupervisor<?> registration) {
