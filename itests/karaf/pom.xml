@@ -20,6 +20,8 @@
     <!-- The whole module belongs to the full tier. JUnit 4 has no tags. -->
     <skipITs>${test.defaultTier}</skipITs>
     <mdep.skip>${test.defaultTier}</mdep.skip>
+    <!-- The newest tested version. The example in itests/examples runs the version of the root POM. -->
+    <karaf.runtime.version>4.4.10</karaf.runtime.version>
   </properties>
 
   <dependencies>
@@ -158,8 +160,8 @@
               <artifactItems>
                 <artifactItem>
                   <groupId>org.apache.karaf</groupId>
-                  <artifactId>apache-karaf-minimal</artifactId>
-                  <version>${karaf.version}</version>
+                  <artifactId>apache-karaf</artifactId>
+                  <version>${karaf.runtime.version}</version>
                   <type>zip</type>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <destFileName>karaf.zip</destFileName>
@@ -180,7 +182,7 @@
           <failIfNoTests>true</failIfNoTests>
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
-            <karaf.version>${karaf.version}</karaf.version>
+            <karaf.version>${karaf.runtime.version}</karaf.version>
             <kvorum.version>${project.version}</kvorum.version>
             <page>${kvorum.root}/docs/extend/osgi.md</page>
             <repository.local>${settings.localRepository}</repository.local>

@@ -18,9 +18,7 @@ import org.kvorum.itests.support.FreePorts;
 import org.ops4j.pax.exam.Option;
 import org.ops4j.pax.exam.karaf.options.LogLevelOption.LogLevel;
 
-/**
- * Karaf's minimal distribution with the settings of the page. Its directory and its log stay in {@code target/karaf}.
- */
+/** Karaf with the settings of the page. Its directory and its log stay in {@code target/karaf}. */
 final class KarafOptions {
     private static final String MAVEN = "etc/org.ops4j.pax.url.mvn.cfg";
 
@@ -39,6 +37,11 @@ final class KarafOptions {
                 logLevel(LogLevel.INFO),
                 systemTimeout(FeaturesIT.TIMEOUT.toMillis()),
                 configureConsole().ignoreLocalConsole().ignoreRemoteShell(),
+                // The features of the minimal distribution. More would hide a missing dependency.
+                editConfigurationFilePut(
+                        "etc/org.apache.karaf.features.cfg",
+                        "featuresBoot",
+                        "framework,feature,shell,log,jaas,ssh,bundle,config"),
                 // Kvorum comes from this build, and all else from the local repository or from Maven Central.
                 editConfigurationFilePut(
                         MAVEN,
