@@ -573,6 +573,7 @@
               <indexFiles>
                 <include>backup/*.jar</include>
                 <include>bundle/*.jar</include>
+                <include>platform/*.jar</include>
                 <!-- the framework for which they are resolved -->
                 <include>lib/org.apache.felix.framework.jar</include>
               </indexFiles>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -58,15 +59,17 @@ final class ListsTest {
     @Test
     void indexPointsToEveryBundleOfTheDistribution() throws Exception {
         var index = Files.readString(Distribution.HOME.resolve("index.xml"));
-        var urls = Pattern.compile("name=\"url\" value=\"(bundle/[^\"]+)\"")
+        var urls = Pattern.compile("name=\"url\" value=\"((?:bundle|platform|backup)/[^\"]+)\"")
                 .matcher(index)
                 .results()
                 .map(found -> found.group(1))
                 .toList();
         assertThat(urls)
-                .containsExactlyInAnyOrderElementsOf(Distribution.bundles().stream()
-                        .map(jar -> "bundle/" + jar.getFileName())
-                        .toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(Distribution.bundles(), Distribution.platform(), Distribution.backup())
+                                .flatMap(List::stream)
+                                .map(jar -> jar.getParent().getFileName() + "/" + jar.getFileName())
+                                .toList());
         assertThat(index).contains("increment=\"0\"");
     }
 }
