@@ -61,6 +61,7 @@
     <bnd.export.version>7.1.0</bnd.export.version>
     <!-- likewise -->
     <bnd.indexer.version>7.1.0</bnd.indexer.version>
+    <bnd.cli.version>7.1.0</bnd.cli.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.80.0</palantir.version>

@@ -205,6 +205,13 @@
                   <overWrite>true</overWrite>
                   <destFileName>felix.jar</destFileName>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>biz.aQute.bnd</groupId>
+                  <artifactId>biz.aQute.bnd</artifactId>
+                  <version>${bnd.cli.version}</version>
+                  <overWrite>true</overWrite>
+                  <destFileName>bnd.jar</destFileName>
+                </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>

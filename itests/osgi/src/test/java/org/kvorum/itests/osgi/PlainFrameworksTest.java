@@ -2,6 +2,7 @@
 package org.kvorum.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,11 +11,12 @@ import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the commands of docs/extend/osgi.md for Felix and Equinox, with free ports. */
+/** Runs the commands of docs/extend/osgi.md for Felix, Equinox and bnd, with free ports. */
 @Tag("full")
 class PlainFrameworksTest {
     @TempDir
@@ -24,13 +26,38 @@ class PlainFrameworksTest {
     @ValueSource(strings = {"felix.jar", "equinox.jar"})
     void aMemberServesClients(String jar) throws Exception {
         var seat = Seat.at("127.0.0.1", directory, "a");
+        run(seat, jar);
+    }
+
+    @Test
+    void bndResolvesAndRunsAMember() throws Exception {
+        assumeThat(Runtime.version().feature())
+                .as("a JDK on which the launcher of bnd 7.1 runs")
+                .isLessThan(24);
+        var seat = Seat.at("127.0.0.1", directory, "a");
+        var settings = seat.properties().entrySet().stream()
+                .map(entry -> entry.getKey() + "='" + entry.getValue() + "'")
+                .collect(Collectors.joining(","));
+        Files.writeString(
+                directory.resolve("member.bndrun"),
+                block("-standalone:")
+                        .replace(
+                                "file:/opt/kvorum/", Distribution.home().toUri().toString())
+                        .replace("kvorum.config.name=default", settings));
+        run(seat, "bnd.jar");
+    }
+
+    private void run(Seat seat, String jar) throws Exception {
         var log = directory.resolve("log");
         Files.copy(Path.of("target", jar), directory.resolve(jar));
-        var framework = new ProcessBuilder("sh", "-ec", command(seat, jar))
+        var builder = new ProcessBuilder("sh", "-ec", command(seat, jar))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                .redirectOutput(log.toFile());
+        builder.environment().put("HOME", directory.toString());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+        var framework = builder.start();
         try {
             var deadline = Instant.now().plus(KvorumFramework.TIMEOUT);
             while (!Files.readString(log).contains("serving client traffic")) {
@@ -43,21 +70,30 @@ class PlainFrameworksTest {
             assertThat(client.put("greeting", "hello")).contains("\"revision\":\"2\"");
             assertThat(client.range("greeting")).contains(JsonClient.base64("hello"));
         } finally {
-            framework.destroyForcibly().waitFor();
+            kill(framework.toHandle());
         }
     }
 
-    private static String command(Seat seat, String jar) throws IOException {
-        var block = Stream.of(
-                        Files.readString(Path.of("../../docs/extend/osgi.md")).split("```(shell)?\n", -1))
-                .filter(text -> text.contains("-jar " + jar))
+    /** Kills the children first, so that each parent can reap them. */
+    private static void kill(ProcessHandle process) {
+        process.children().forEach(PlainFrameworksTest::kill);
+        process.destroyForcibly();
+        process.onExit().join();
+    }
+
+    private static String block(String part) throws IOException {
+        return Stream.of(Files.readString(Path.of("../../docs/extend/osgi.md")).split("```\\w*\n", -1))
+                .filter(text -> text.contains(part))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    private static String command(Seat seat, String jar) throws IOException {
         var settings = seat.properties().entrySet().stream()
                 .map(entry -> "'-D" + entry + "'")
                 .collect(Collectors.joining(" "));
-        return block.replace(
-                        "java --", "exec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 --")
+        return block("-jar " + jar)
+                .replace("java -", "\"$JAVA_HOME/bin/java\" -")
                 .replace("/opt/kvorum", "'" + Distribution.home() + "'")
                 .replace("-Dkvorum.config.name=default", settings);
     }
