@@ -15,10 +15,12 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.Command;
 import org.kvorum.command.Compare;
 import org.kvorum.command.PutRequest;
+import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
@@ -97,9 +99,11 @@ final class ValueCopies {
                 .map(put -> Compare.number(put.key(), Compare.MOD, Compare.LESS, revision + 1))
                 .toList();
         var guarded = new TxnRequest(unchanged, List.of(new RequestOp.Txn(txn)), List.of());
-        // This put never runs. etcd 3.5 overlooks nested puts, and without it would apply the entry during NOSPACE.
-        var entry =
-                new TxnRequest(List.of(), List.of(new RequestOp.Txn(guarded)), List.of(new RequestOp.Put(puts.get(0))));
+        // This branch never runs. Older etcd releases overlook nested operations when they check the quota and the
+        // permissions, and would apply an entry that the others refuse.
+        var checks = new ArrayList<RequestOp>(List.of(new RequestOp.Put(puts.get(0))));
+        puts.forEach(put -> checks.add(new RequestOp.Range(RangeRequest.of(put.key(), Bytes.EMPTY))));
+        var entry = new TxnRequest(List.of(), List.of(new RequestOp.Txn(guarded)), checks);
         if (entry.isTooDeep()) {
             return RequestException.failed(ErrorCode.TOO_MANY_OPS);
         }
