@@ -66,8 +66,8 @@ final class IdentityCheck {
     /** Queries a member that connects although it is not part of this cluster: it may be part of the real one. */
     void called(PeerCall call) {
         var member = supervised.member();
-        // A join and a recovery are decisions of an operator.
-        if (flags.joins()
+        // A join and a recovery are decisions of an operator. A sole member has joined nothing.
+        if ((flags.joins() && members().size() != 1)
                 || supervised.isRecovered()
                 || (call.clusterId() == member.clusterId() && knows(call.from()))
                 || CALLERS_MAX <= callers.size()

@@ -96,7 +96,8 @@ final class InspectionCodec {
                 .forEach((id, link) -> out.message(
                         16, entry -> entry.varint(1, id).message(2, body -> body.varint(1, number(link.quality()))
                                 .varint(2, link.roundTripMillis()))));
-        health.repair().ifPresent(report -> out.message(19, body -> write(body, report, 0)));
+        health.repair().ifPresent(report -> out.message(19, body -> write(body, report, 0))
+                .varint(20, FEATURE_LEVEL));
         return out.bytes(17, Bytes.wrap(new byte[paddingBytes]))
                 .varint(18, health.transfers())
                 .toBytes();
@@ -275,7 +276,9 @@ final class InspectionCodec {
                         link -> new MemberHealth.Link(
                                 constant(Quality.values(), findNumber(1, link)).orElse(Quality.UNKNOWN),
                                 findNumber(2, link))),
-                Optional.ofNullable(findMessage(19, in)).map(InspectionCodec::report));
+                Optional.ofNullable(findMessage(19, in))
+                        .filter(report -> findNumber(20, in) == FEATURE_LEVEL)
+                        .map(InspectionCodec::report));
     }
 
     private static MemberInfo member(Bytes in) {

@@ -178,7 +178,7 @@ final class KvorumProtoTest {
                 health {member_id: 1 cluster_id: 2 term: 3 leader: 4 leader_priority: -1 deferring: true elections: 8
                         last_index: 9 commit_index: 10 lag_ms: 11 commit_wait_ms: 12 write_ms: 13 slow_ms: 14
                         election_timeout_ms: 15 transfers: 18 links {key: 16 value {quality: LOSSY round_trip_ms: 17}}}
-                health {busy: true repair {%s blank: true}}
+                health {busy: true repair {%s blank: true} repair_level: 1}
                 """.formatted(MEMBER_TEXT, REPORT_TEXT, REPORT_TEXT));
     }
 
