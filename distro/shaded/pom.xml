@@ -110,6 +110,14 @@
                 </relocation>
                 <!-- Their signatures have relocated types, and an application may also have the original bundles. -->
                 <relocation>
+                  <pattern>org.kvorum.http</pattern>
+                  <shadedPattern>org.kvorum.shaded.http</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.kvorum.sockets</pattern>
+                  <shadedPattern>org.kvorum.shaded.sockets</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>org.kvorum.proto</pattern>
                   <shadedPattern>org.kvorum.shaded.proto</shadedPattern>
                 </relocation>
