@@ -164,7 +164,8 @@ final class JournalStore implements Store {
 
     /** A new file is safe only when its directory is. */
     private void forceNames() throws IOException {
-        if (fsync) {
+        // Windows cannot open a directory.
+        if (fsync && directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             try (var dir = FileChannel.open(directory, StandardOpenOption.READ)) {
                 dir.force(true);
             }
