@@ -73,8 +73,8 @@ final class Follower extends RoleBehavior {
 
     @Override
     Outcome forgetLeader() {
-        // A leader with lease-based reads needs followers that do not vote before its lease is over.
-        if (consensus.leader() == 0 || consensus.config().readOnlyMode() == ReadOnlyMode.LEASE_BASED) {
+
+        if (consensus.leader() == 0) {
             return Outcome.IGNORED;
         }
         consensus.setLeader(0);

@@ -435,13 +435,12 @@ final class Leader extends RoleBehavior {
         if (member.match() < consensus.log().lastIndex() || member.state() == ProgressState.PROBE) {
             replicator.send(message.from(), true);
         }
-        if (consensus.config().readOnlyMode() == ReadOnlyMode.SAFE) {
-            reads.confirm(
-                    message.from(),
-                    message.context(),
-                    consensus.tracker().quorum(),
-                    read -> answerRead(read.index(), read.request()));
-        }
+
+        reads.confirm(
+                message.from(),
+                message.context(),
+                consensus.tracker().quorum(),
+                read -> answerRead(read.index(), read.request()));
         return Outcome.ACCEPTED;
     }
 
@@ -520,8 +519,7 @@ final class Leader extends RoleBehavior {
         var log = consensus.log();
         if (log.term(log.committed()) != consensus.term()) {
             earlyReads.add(request);
-        } else if (confirmsLeadership(request.from())
-                || consensus.config().readOnlyMode() == ReadOnlyMode.LEASE_BASED) {
+        } else if (confirmsLeadership(request.from())) {
             answerRead(log.committed(), request);
         } else {
             reads.add(log.committed(), request);

@@ -10,7 +10,6 @@ import java.util.random.RandomGenerator;
  * @param elections when elections take place
  * @param flow the limits of appends to one member
  * @param backlog the limits of entries that wait
- * @param readOnlyMode how a leader confirms its leadership for linearizable reads
  * @param forwardProposals whether a follower forwards proposals to the leader
  * @param applied the index that the state machine has applied when the member starts
  * @param random the source of random election timeouts
@@ -20,7 +19,7 @@ public record RaftConfig(
         Elections elections,
         Flow flow,
         Backlog backlog,
-        ReadOnlyMode readOnlyMode,
+
         boolean forwardProposals,
         long applied,
         RandomGenerator random) {
@@ -88,9 +87,6 @@ public record RaftConfig(
      */
     public RaftConfig {
         check(id != 0, "id must not be 0");
-        check(
-                readOnlyMode == ReadOnlyMode.SAFE || elections.checkQuorum(),
-                "lease-based reads require checkQuorum, so that a partitioned leader steps down");
     }
 
     /**
@@ -103,7 +99,6 @@ public record RaftConfig(
                 new Elections(10, 1, true, true, true),
                 new Flow(MIB, 512, 0),
                 new Backlog(0, 64 * MIB),
-                ReadOnlyMode.SAFE,
                 true,
                 0,
                 random);
@@ -136,34 +131,29 @@ public record RaftConfig(
     }
 
     private RaftConfig with(Elections other) {
-        return new RaftConfig(id, other, flow, backlog, readOnlyMode, forwardProposals, applied, random);
+        return new RaftConfig(id, other, flow, backlog, forwardProposals, applied, random);
     }
 
     /** Returns this configuration with other limits for appends. */
     public RaftConfig withFlow(long messageBytes, int inflightMessages, long inflightBytes) {
         var other = new Flow(messageBytes, inflightMessages, inflightBytes);
-        return new RaftConfig(id, elections, other, backlog, readOnlyMode, forwardProposals, applied, random);
+        return new RaftConfig(id, elections, other, backlog, forwardProposals, applied, random);
     }
 
     /** Returns this configuration with other limits for uncommitted and for unapplied entries. */
     public RaftConfig withBacklog(long uncommittedBytes, long applyBytes) {
         var other = new Backlog(uncommittedBytes, applyBytes);
-        return new RaftConfig(id, elections, flow, other, readOnlyMode, forwardProposals, applied, random);
-    }
-
-    /** Returns this configuration with another way to confirm reads. */
-    public RaftConfig withReadOnlyMode(ReadOnlyMode mode) {
-        return new RaftConfig(id, elections, flow, backlog, mode, forwardProposals, applied, random);
+        return new RaftConfig(id, elections, flow, other, forwardProposals, applied, random);
     }
 
     /** Returns this configuration with or without forwarding of proposals. */
     public RaftConfig withForwardProposals(boolean forward) {
-        return new RaftConfig(id, elections, flow, backlog, readOnlyMode, forward, applied, random);
+        return new RaftConfig(id, elections, flow, backlog, forward, applied, random);
     }
 
     /** Returns this configuration for a state machine that has applied this index. */
     public RaftConfig withApplied(long index) {
-        return new RaftConfig(id, elections, flow, backlog, readOnlyMode, forwardProposals, index, random);
+        return new RaftConfig(id, elections, flow, backlog, forwardProposals, index, random);
     }
 
     private static void check(boolean holds, String rule) {

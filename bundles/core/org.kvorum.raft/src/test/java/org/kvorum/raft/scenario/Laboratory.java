@@ -24,7 +24,6 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
-import org.kvorum.raft.ReadOnlyMode;
 import org.kvorum.raft.Ready;
 
 /** Runs several members with the commands of a notebook. Election timeouts are always the shortest possible ones. */
@@ -147,10 +146,6 @@ final class Laboratory {
                         (int) command.number("inflight", 256),
                         command.number("inflight-bytes", 0))
                 .withBacklog(command.number("uncommitted", 0), command.number("apply", 1 << 20))
-                .withReadOnlyMode(
-                        command.options().getOrDefault("reads", "safe").equals("lease")
-                                ? ReadOnlyMode.LEASE_BASED
-                                : ReadOnlyMode.SAFE)
                 .withForwardProposals(
                         command.options().getOrDefault("forward", "yes").equals("yes"))
                 .withStepDownOnRemoval(
