@@ -315,7 +315,7 @@ abstract class NetworkContract extends ClientContract {
 
     /** The oracle is the same watch of a user who may read all keys. */
     @Test
-    void aWatchNeedsPermissionOnlyForItsRanges(@TempDir Path directory) throws Exception {
+    void aWatchNeedsPermissionForTheKeysBetweenItsRanges(@TempDir Path directory) throws Exception {
         try (var guarded = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
                 var root = patient(guarded.url()).user("root", "secret").connect();
                 var user = patient(guarded.url()).user("user", "secret").connect()) {
@@ -331,8 +331,12 @@ abstract class NetworkContract extends ClientContract {
             var request = WatchRequest.prefix(p + "a")
                     .and(KeyRange.prefix(Bytes.utf8(p + "c")))
                     .and(KeyRange.single(Bytes.utf8(p + "a1")));
-            var denied = user.watch().watch(request.and(KeyRange.single(Bytes.utf8(p + "b"))), new Heard());
+            var denied = user.watch().watch(request, new Heard());
             assertThat(failure(denied.created()).code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
+            assertThat(failure(denied.created())).hasMessageContaining("use one watch for each range");
+            root.auth()
+                    .grantPermission("reader", AuthAdmin.Permission.prefix(AuthAdmin.Access.READ, p))
+                    .join();
 
             var live = new Heard();
             root.watch().watch(request, heard).created().join();

@@ -15,12 +15,7 @@ public interface Watch {
      * continues with the next revision.
      *
      * <p>Several key ranges are watched as one range from the first key to the last, so that each revision is reported
-     * atomically. For ranges that are far apart, use two watches. If the user may not read the keys between them, each
-     * range gets a stream of its own. Revisions are still reported atomically and in order, but one round trip later,
-     * and the events within a revision are ordered by range. This relies on progress requests. Kvorum's gRPC proxy
-     * forwards them. etcd's ignores them, so events can be delayed there until the next periodic progress notification,
-     * and the client logs a warning after 30 seconds; use one watch per range. The same advice holds for etcd before
-     * 3.5.13, which may report progress too early.
+     * atomically. For ranges that are far apart, use two watches. The user needs permission to read that whole range.
      */
     Watching watch(WatchRequest request, WatchListener listener);
 

@@ -4,10 +4,9 @@ package org.kvorum.proxy.grpc;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kvorum.api.rpc.RpcContext;
-import org.kvorum.client.rpc.CallOptions;
 
 /**
- * The metadata of a client that the cluster must see: its token, and whether it requires a leader or progress.
+ * The metadata of a client that the cluster must see: its token, and whether it requires a leader.
  *
  * @param metadata values by lower-case name
  */
@@ -16,7 +15,7 @@ record ClientMetadata(Map<String, String> metadata) {
     static final ClientMetadata PROXY = new ClientMetadata(Map.of());
 
     private static final String REQUIRES_LEADER = "hasleader";
-    private static final String[] FORWARDED = {"token", "authorization", REQUIRES_LEADER, CallOptions.PROGRESS};
+    private static final String[] FORWARDED = {"token", "authorization", REQUIRES_LEADER};
 
     static ClientMetadata of(RpcContext context) {
         var found = new TreeMap<String, String>();
@@ -28,9 +27,5 @@ record ClientMetadata(Map<String, String> metadata) {
 
     boolean requiresLeader() {
         return "true".equals(metadata.get(REQUIRES_LEADER));
-    }
-
-    boolean requiresProgress() {
-        return "true".equals(metadata.get(CallOptions.PROGRESS));
     }
 }

@@ -99,12 +99,9 @@ final class ProxyServices implements AutoCloseable {
                         respond(calls.call(method, ClientMetadata.of(context), request), context, reply));
     }
 
-    /**
-     * Opens a stream of a client. Progress requests need a stream of their own: a member ignores them while any watch
-     * of the stream is catching up, or starts in the future.
-     */
+    /** Opens a stream of a client. */
     RequestStream open(ApiMethod method, ClientMetadata identity, ResponseStream responses) {
-        return method.equals(ApiMethod.WATCH) && !identity.requiresProgress()
+        return method.equals(ApiMethod.WATCH)
                 ? watches.open(identity, responses)
                 : upstream.open(method, identity, responses);
     }

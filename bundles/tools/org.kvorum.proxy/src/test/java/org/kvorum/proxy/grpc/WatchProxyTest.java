@@ -11,7 +11,6 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -21,10 +20,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.KeyRange;
-import org.kvorum.client.AuthAdmin;
-import org.kvorum.client.KvorumClient;
 import org.kvorum.proto.etcdserverpb.WatchCancelRequest;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchGrpc;
@@ -190,55 +185,5 @@ final class WatchProxyTest {
             put(client, "b", "2");
             assertThat(stream.values(1)).containsExactly("2");
         }
-    }
-
-    /** The client needs progress requests for this. A watch of a future revision blocks them on its stream. */
-    @Test
-    void theJavaClientWatchesSeveralRangesWithPermissionForOnlyThose() throws Exception {
-        try (var cluster = new ProxyFixture(directory, 3, "bcrypt-cost", "4");
-                var root = connect(cluster.members.get(2).clientEndpoint().getPort(), "root")) {
-            var auth = root.auth();
-            for (var name : List.of("root", "user")) {
-                auth.addUser(name, "secret").join();
-                auth.addRole(name).join();
-                auth.grantRole(name, name).join();
-            }
-            for (var key : List.of("ns/a", "ns/c")) {
-                auth.grantPermission("user", AuthAdmin.Permission.prefix(AuthAdmin.Access.READ, key))
-                        .join();
-            }
-            auth.enable().join();
-            try (var user = connect(ProxyFixture.port(cluster.proxy("--namespace=ns/")), "user")) {
-                var first = org.kvorum.api.client.WatchRequest.prefix("a");
-                var revisions = new LinkedBlockingQueue<Long>();
-                user.watch()
-                        .watch(first.from(1000), (revision, events) -> {})
-                        .created()
-                        .join();
-                user.watch()
-                        .watch(
-                                first.and(KeyRange.prefix(Bytes.utf8("c"))),
-                                (revision, events) -> revisions.add(revision))
-                        .created()
-                        .join();
-                for (int i = 0; i < 6; i++) {
-                    if (i == 3) {
-                        // the proxy is connected to the first one
-                        cluster.members.get(0).close();
-                    }
-                    var put = root.keyValue().put(i % 2 == 0 ? "ns/a" : "ns/c", "v");
-                    assertThat(revisions.poll(60, TimeUnit.SECONDS))
-                            .isEqualTo(put.join().revision());
-                }
-            }
-        }
-    }
-
-    private static KvorumClient connect(int port, String user) {
-        return KvorumClient.builder()
-                .endpoints("http://127.0.0.1:" + port)
-                .timeout(Duration.ofMinutes(2))
-                .user(user, "secret")
-                .connect();
     }
 }

@@ -33,12 +33,6 @@ public record CallOptions(
      */
     public static final String PAGE = "kvorum-page";
 
-    /**
-     * The name of the metadata for a watch stream that needs responses to its progress requests. Kvorum's gRPC proxy
-     * forwards such a stream, instead of coalescing its watches.
-     */
-    public static final String PROGRESS = "kvorum-progress";
-
     /** Returns options with only a timeout; zero for no limit. */
     public static CallOptions within(Duration timeout) {
         return new CallOptions(timeout, Map.of(), false, true, Duration.ZERO, failure -> {});

@@ -4,7 +4,6 @@ package org.kvorum.client.rpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,13 +77,6 @@ final class SharedWatchStreams implements WatchSource {
             history.observe(sent, response, true);
             return Messages.revision(response);
         });
-    }
-
-    @Override
-    public WatchSource unshared() {
-        var metadata = new HashMap<>(CallOptions.REQUIRE_LEADER);
-        metadata.put(CallOptions.PROGRESS, "true");
-        return rpc.watches(metadata);
     }
 
     @Override

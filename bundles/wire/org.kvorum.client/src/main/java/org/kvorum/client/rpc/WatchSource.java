@@ -33,11 +33,6 @@ public interface WatchSource {
         return CompletableFuture.completedFuture(Long.MAX_VALUE);
     }
 
-    /** Returns a source whose streams have one watch each, as {@link ResumingWatch#requestProgress} requires. */
-    default WatchSource unshared() {
-        return this;
-    }
-
     /** Returns whether a message uses the memory of a member in this process, until the listener has returned. */
     default boolean isInProcess() {
         return false;

@@ -40,9 +40,6 @@ public final class WatchSession implements Watch.Watching {
     /** These belong to {@link #serial}. */
     private Cancellable stream = () -> {};
 
-    /** Whether the user may not read the keys between the ranges. */
-    private boolean spanDenied;
-
     /** The client's writes since the call of {@code watch}; {@code null} once the first revision is known. */
     private @Nullable Supplier<CompletableFuture<Long>> earlyWrites;
 
@@ -120,12 +117,8 @@ public final class WatchSession implements Watch.Watching {
         if (over.isDone()) {
             return;
         }
-        if (spanDenied) {
-            stream = new MergedWatch(source, request.from(next), serial, runtime, new Responses())::close;
-        } else {
-            var create = ResumingWatch.request(keys.span(), request.from(next));
-            stream = new ResumingWatch(source, create, serial, new Responses()).start()::close;
-        }
+        var create = ResumingWatch.request(keys.span(), request.from(next));
+        stream = new ResumingWatch(source, create, serial, new Responses()).start()::close;
     }
 
     private final class Responses implements ResumingWatch.Listener {
@@ -151,9 +144,10 @@ public final class WatchSession implements Watch.Watching {
 
         @Override
         public void ended(KvorumException reason) {
-            if (reason.code() == ErrorCode.PERMISSION_DENIED && request.keys().size() > 1 && !spanDenied) {
-                spanDenied = true;
-                open();
+            if (reason.code() == ErrorCode.PERMISSION_DENIED && request.keys().size() > 1) {
+                endNow(new KvorumException(
+                        ErrorCode.PERMISSION_DENIED,
+                        "a watch of several ranges also reads the keys between them; use one watch for each range"));
             } else {
                 endNow(reason);
             }
