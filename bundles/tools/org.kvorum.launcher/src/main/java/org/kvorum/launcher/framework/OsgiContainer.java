@@ -214,7 +214,7 @@ public final class OsgiContainer {
         }
         plugins.watch(context, stopping::get);
         collectStartupGarbage();
-        IdleCollections.start();
+
         return framework;
     }
 
