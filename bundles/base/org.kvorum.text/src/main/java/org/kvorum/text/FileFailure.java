@@ -3,6 +3,8 @@ package org.kvorum.text;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -24,6 +26,12 @@ public final class FileFailure {
         }
         if (failure instanceof NotDirectoryException) {
             return "not a directory";
+        }
+        if (failure instanceof FileAlreadyExistsException) {
+            return "file exists";
+        }
+        if (failure instanceof DirectoryNotEmptyException) {
+            return "directory not empty";
         }
         var text = failure instanceof FileSystemException system ? system.getReason() : failure.getMessage();
         return text == null ? failure.toString() : text;

@@ -102,10 +102,7 @@ final class SystemNames {
     }
 
     private static <T> List<T> failed(String query, Exception e) {
-        LOG.atDebug()
-                .addKeyValue("query", query)
-                .addKeyValue("error", e.toString())
-                .log("failed to resolve a host name");
+        LOG.atDebug().addKeyValue("query", query).addKeyValue("error", e).log("failed to resolve a host name");
         return List.of();
     }
 }

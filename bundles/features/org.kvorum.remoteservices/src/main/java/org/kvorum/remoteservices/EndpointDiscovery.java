@@ -120,7 +120,7 @@ public final class EndpointDiscovery {
         } catch (IOException | RuntimeException | StackOverflowError e) {
             LOG.atWarn()
                     .addKeyValue("key", entry.keyText())
-                    .addKeyValue("error", e.toString())
+                    .addKeyValue("error", e)
                     .log("ignored an invalid endpoint");
             return Optional.empty();
         }

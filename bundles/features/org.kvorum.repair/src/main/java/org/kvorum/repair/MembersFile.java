@@ -9,6 +9,7 @@ import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.settings.Setting;
 import org.kvorum.support.SmallFiles;
+import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,8 +43,8 @@ final class MembersFile {
             lastError = "";
             return members;
         } catch (IOException | IllegalArgumentException e) {
-            if (!lastError.equals(e.toString())) {
-                lastError = e.toString();
+            if (!lastError.equals(ErrorText.of(e))) {
+                lastError = ErrorText.of(e);
                 LOG.atWarn()
                         .addKeyValue("path", path)
                         .addKeyValue("error", lastError)

@@ -97,9 +97,6 @@ final class RepairStateFile {
     }
 
     private void warn(String message, Exception cause) {
-        LOG.atWarn()
-                .addKeyValue("path", path())
-                .addKeyValue("error", cause.toString())
-                .log(message);
+        LOG.atWarn().addKeyValue("path", path()).addKeyValue("error", cause).log(message);
     }
 }

@@ -108,7 +108,7 @@ final class Supervisor {
                 return;
             }
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", e.toString()).log("failed to list the quarantined data");
+            LOG.atWarn().addKeyValue("error", e).log("failed to list the quarantined data");
         }
         supervised.loop().schedule(QUARANTINE_INTERVAL, this::listQuarantine);
     }

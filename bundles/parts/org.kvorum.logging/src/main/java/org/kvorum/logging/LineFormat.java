@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.Json;
 import org.slf4j.event.KeyValuePair;
 
@@ -38,8 +38,6 @@ enum LineFormat {
     /** A parser would take a field with such a key for the line's own. */
     private static final Set<String> RESERVED = Set.of("level", "ts", "caller", "msg");
 
-    private static final Set<String> ERRORS = Set.of("error", "reason", "cause");
-
     abstract void append(StringBuilder text, LogEvent event, List<KeyValuePair> fields);
 
     /** Appends the fields and the closing brace. A key may occur twice, so this does not use a map. */
@@ -50,20 +48,11 @@ enum LineFormat {
                     .append(Json.encode(
                             RESERVED.contains(String.valueOf(field.key)) ? field.key + "-field" : field.key))
                     .append(':')
-                    .append(Json.encode(valueOf(field)));
+                    .append(Json.encode(
+                            field.value instanceof Throwable failure ? ErrorText.of(failure) : field.value));
             separator = ",";
         }
         text.append('}');
-    }
-
-    private static @Nullable Object valueOf(KeyValuePair field) {
-        if (field.value instanceof String || field.value instanceof Throwable) {
-            var text = field.value.toString();
-            if (text.contains("Exception") && ERRORS.contains(String.valueOf(field.key))) {
-                return ExceptionNames.replace(text);
-            }
-        }
-        return field.value;
     }
 
     /**

@@ -32,7 +32,7 @@ record LogEvent(
         }
         var all = new ArrayList<>(fields);
         if (fields.stream().noneMatch(field -> field.key.equals("error"))) {
-            all.add(new KeyValuePair("error", error.toString()));
+            all.add(new KeyValuePair("error", error));
         }
         if (verbose || level.compareTo(LogLevel.ERROR) >= 0) {
             var trace = new StringWriter();

@@ -6,18 +6,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.text.Json;
 import org.slf4j.Logger;
@@ -179,18 +189,20 @@ class LineLoggerTest {
         assertThat(written()).contains("\"caller\":\"b/C.java\"");
     }
 
+    static Stream<Arguments> errors() {
+        return Stream.of(
+                Arguments.of(new CompletionException(new SocketException("Connection reset")), "Connection reset"),
+                Arguments.of(new IOException("recvAddress(..) failed with error(-32): Broken pipe"), "Broken pipe"),
+                Arguments.of(new ClosedChannelException(), "the connection or file is closed"),
+                Arguments.of(new TimeoutException(), "timeout"),
+                Arguments.of(new UncheckedIOException(new AccessDeniedException("/data")), "/data: permission denied"),
+                Arguments.of(new UnknownHostException("m1"), "unknown host: m1"),
+                Arguments.of(new NullPointerException(), "java.lang.NullPointerException"));
+    }
+
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            java.util.concurrent.CompletionException: java.net.SocketException: Connection reset | Connection reset
-            io.netty.channel.AbstractChannel$AnnotatedConnectException: Connection refused | Connection refused
-            io.netty.channel.StacklessClosedChannelException          | the connection or file is closed
-            failed to read: io.netty.handler.timeout.ReadTimeoutException | failed to read: read timeout
-            java.util.concurrent.TimeoutException                     | timeout
-            java.nio.file.AccessDeniedException: /data                | permission denied: /data
-            java.net.UnknownHostException: m1                         | unknown host: m1
-            java.lang.NullPointerException                            | java.lang.NullPointerException
-            """)
-    void errorsNameOnlyTheExceptionsOfBugs(String error, String logged) {
+    @MethodSource("errors")
+    void errorsNameOnlyTheExceptionsOfBugs(Throwable error, String logged) {
         logger(LogLevel.INFO).atWarn().addKeyValue("error", error).log("failed");
 
         assertThat(written()).endsWith("\"error\":\"" + logged + "\"}\n");

@@ -363,7 +363,7 @@ final class AuditLog implements AutoCloseable {
             dropped.increment();
             if (!broken) {
                 broken = true;
-                LOG.atError().addKeyValue("error", e.toString()).log("failed to write the audit log");
+                LOG.atError().addKeyValue("error", e).log("failed to write the audit log");
             }
         }
     }
@@ -377,7 +377,7 @@ final class AuditLog implements AutoCloseable {
         try {
             file.close();
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", e.toString()).log("failed to close the audit log");
+            LOG.atWarn().addKeyValue("error", e).log("failed to close the audit log");
         }
     }
 }

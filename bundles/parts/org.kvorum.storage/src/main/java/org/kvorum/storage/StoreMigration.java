@@ -12,6 +12,7 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.WriteBatch;
+import org.kvorum.text.ErrorText;
 
 /**
  * Copies a store in pieces between commits, and applies each commit to the records that are copied already. No queue is
@@ -228,7 +229,7 @@ final class StoreMigration implements Backend.Migration {
     private static StorageException failure(Throwable cause) {
         return cause instanceof StorageException failure
                 ? failure
-                : new StorageException("the copy has failed: " + cause, cause);
+                : new StorageException("the copy has failed: " + ErrorText.of(cause), cause);
     }
 
     @Override

@@ -154,7 +154,7 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
             // The limit is for a loop of the consensus that is stalled.
             resign().get(options.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.atWarn().addKeyValue("error", e.toString()).log("stopping without a leadership transfer");
+            LOG.atWarn().addKeyValue("error", e).log("stopping without a leadership transfer");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

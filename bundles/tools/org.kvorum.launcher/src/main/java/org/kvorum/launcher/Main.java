@@ -32,6 +32,7 @@ import org.kvorum.settings.Setting;
 import org.kvorum.sockets.NetworkDefaults;
 import org.kvorum.sockets.ServiceManager;
 import org.kvorum.support.DataFormat;
+import org.kvorum.text.ErrorText;
 import org.osgi.framework.BundleException;
 import org.slf4j.LoggerFactory;
 
@@ -228,7 +229,7 @@ public final class Main {
             }
         } catch (BundleException | IOException | RuntimeException | OutOfMemoryError e) {
             // exit, because threads of a partly started framework would keep the process alive without a member
-            refuse("failed to start the framework", e.toString());
+            refuse("failed to start the framework", ErrorText.of(e));
         }
     }
 

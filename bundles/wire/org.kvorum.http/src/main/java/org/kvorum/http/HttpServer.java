@@ -24,8 +24,8 @@ import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.http2.Http2Connection;
 import org.kvorum.http.web.WebDispatcher;
 import org.kvorum.sockets.ConnectionLimiter;
-import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.SocketFile;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.ServerTls;
 
@@ -157,7 +157,7 @@ public final class HttpServer implements AutoCloseable {
             }
             return url.unix() ? List.of(serveUnix(url, origin, sniffers)) : serveTcp(url, origin, sniffers);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot listen on " + url.text() + ": " + ListenFailure.reason(e), e);
+            throw new UncheckedIOException("cannot listen on " + url.text() + ": " + ErrorText.of(e), e);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import org.kvorum.http.http2.Http2Connection;
 import org.kvorum.http.http2.SocketReads;
 import org.kvorum.http.web.WebDispatcher;
+import org.kvorum.text.ErrorText;
 
 /** Accepts the connections at one address until it is closed. */
 final class PortListener {
@@ -60,7 +61,7 @@ final class PortListener {
         }
         var bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException("Failed to bind to address " + address, bound.cause());
+            throw new IOException(ErrorText.of(bound.cause()), bound.cause());
         }
         return new PortListener(bound.channel(), connections);
     }

@@ -7,6 +7,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.PortableFiles;
 
 /** Marks a directory as the store of one engine, so that no other engine opens and corrupts it. */
@@ -42,7 +43,7 @@ public final class StoreDirectory {
         } catch (FileAlreadyExistsException e) {
             throw new StorageException(directory + " is not a directory", e);
         } catch (IOException e) {
-            throw new StorageException("cannot read the directory " + directory + ": " + e, e);
+            throw new StorageException("cannot read the directory " + directory + ": " + ErrorText.of(e), e);
         }
     }
 

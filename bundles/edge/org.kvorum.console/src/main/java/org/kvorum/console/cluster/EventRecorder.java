@@ -150,7 +150,7 @@ public final class EventRecorder {
     private void sync() {
         var unused = member.offload(Executors.callable(log::sync)).whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.atDebug().addKeyValue("error", failure.toString()).log("the event log was not saved");
+                LOG.atDebug().addKeyValue("error", failure).log("the event log was not saved");
             }
         });
     }

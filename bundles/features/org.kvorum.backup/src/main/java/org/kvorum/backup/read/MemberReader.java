@@ -23,13 +23,13 @@ import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.backup.format.CorruptObjectException;
-import org.kvorum.backup.format.FailureMessages;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -232,7 +232,7 @@ public final class MemberReader {
             result.completeExceptionally(e);
         } catch (Exception | LinkageError | AssertionError e) {
             repository.means().catalog().reset();
-            result.completeExceptionally(new BackupException("cannot read the backup: " + FailureMessages.text(e), e));
+            result.completeExceptionally(new BackupException("cannot read the backup: " + ErrorText.of(e), e));
         }
     }
 

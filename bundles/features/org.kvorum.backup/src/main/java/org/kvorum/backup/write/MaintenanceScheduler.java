@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.CorruptObjectException;
-import org.kvorum.backup.format.FailureMessages;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.read.MemberReader;
@@ -17,6 +16,7 @@ import org.kvorum.backup.write.ProblemReporter.Step;
 import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,7 +156,7 @@ final class MaintenanceScheduler {
             verificationFailed = true;
             if (corruption.isCorruptSnapshot()) {
                 var unused = snapshotWriter
-                        .mark(corruption.object() + StoredSnapshot.EXCLUDED, FailureMessages.text(corruption))
+                        .mark(corruption.object() + StoredSnapshot.EXCLUDED, ErrorText.of(corruption))
                         .exceptionally(refusal -> {
                             context.problems()
                                     .failed(

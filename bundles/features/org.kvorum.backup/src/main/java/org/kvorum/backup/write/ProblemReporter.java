@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.backup.format.FailureMessages;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +56,7 @@ final class ProblemReporter {
     /** Records a failure; {@code work} continues the words "failed to …". */
     synchronized void failed(Step step, String work, Throwable failure) {
         var name = step.name().toLowerCase(Locale.ROOT);
-        var text = "failed to " + work + ": " + FailureMessages.text(failure);
+        var text = "failed to " + work + ": " + ErrorText.of(failure);
         failures.add(1, name);
         if (remember(step, text)) {
             var line = LOG.atWarn().addKeyValue("target", target).addKeyValue("step", name);

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.backup.format.Catalog;
-import org.kvorum.backup.format.FailureMessages;
 import org.kvorum.backup.format.SnapshotCodec;
 import org.kvorum.backup.format.SnapshotName;
 import org.kvorum.backup.format.StoredSnapshot;
@@ -18,6 +17,7 @@ import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.write.ProblemReporter.Step;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.HumanSize;
 import org.slf4j.Logger;
@@ -140,7 +140,7 @@ final class SnapshotWriter {
         } catch (AccessDeniedException e) {
             if (mayDelete) {
                 LOG.atInfo()
-                        .addKeyValue("reason", FailureMessages.text(e))
+                        .addKeyValue("reason", ErrorText.of(e))
                         .log("no permission to delete expired backup objects; keeping them");
             }
             mayDelete = false;

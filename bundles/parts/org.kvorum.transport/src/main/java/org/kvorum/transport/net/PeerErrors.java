@@ -13,6 +13,7 @@ import java.util.Locale;
 import javax.net.ssl.SSLException;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.SocketTls;
 
@@ -39,7 +40,7 @@ public final class PeerErrors {
                 return dial + ": connect: connection refused";
             }
         }
-        return first.getMessage() == null ? first.toString() : first.getMessage();
+        return ErrorText.of(first);
     }
 
     /** Returns what a request without a response shows about the peer. A failure of this process shows nothing. */

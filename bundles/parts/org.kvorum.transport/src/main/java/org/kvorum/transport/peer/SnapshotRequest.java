@@ -28,6 +28,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.ResumeMessage;
 
@@ -112,7 +113,7 @@ final class SnapshotRequest {
                 writeHead(connected);
                 next();
             } else {
-                broken(String.valueOf(done.cause()));
+                broken(ErrorText.of(done.cause()));
             }
         });
     }
@@ -151,7 +152,7 @@ final class SnapshotRequest {
                 var piece = content.database().read(wanted);
                 local.loop().run(() -> send(piece), piece::release);
             } catch (IOException e) {
-                local.loop().run(() -> end(() -> outcome.unreadable(String.valueOf(e))));
+                local.loop().run(() -> end(() -> outcome.unreadable(ErrorText.of(e))));
             }
         });
     }
@@ -240,7 +241,7 @@ final class SnapshotRequest {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             UnexpectedErrors.log("closing a peer connection after an error", cause);
-            broken(cause.toString());
+            broken(ErrorText.of(cause));
         }
     }
 }

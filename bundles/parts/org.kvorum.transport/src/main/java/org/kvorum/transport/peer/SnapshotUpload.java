@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrls;
@@ -153,7 +154,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
                 boolean arrived = content.database().seek(offset);
                 local.loop().run(arrived ? () -> resume(offset) : () -> seek(offset));
             } catch (IOException e) {
-                local.loop().run(() -> unreadable(String.valueOf(e)));
+                local.loop().run(() -> unreadable(ErrorText.of(e)));
             }
         });
     }

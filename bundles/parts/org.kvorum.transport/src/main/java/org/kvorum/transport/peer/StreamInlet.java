@@ -325,7 +325,7 @@ final class StreamInlet {
                 error = PeerErrors.text(url, cause);
                 LOG.atDebug()
                         .addKeyValue("stream", describe())
-                        .addKeyValue("error", cause.toString())
+                        .addKeyValue("error", cause)
                         .log("peer stream failed");
                 urls.failed(url);
             } else {

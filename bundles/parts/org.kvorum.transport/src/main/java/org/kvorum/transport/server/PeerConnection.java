@@ -101,7 +101,7 @@ final class PeerConnection extends HttpConnection {
         if (ConnectionFailures.include(cause) || cause instanceof ReadTimeoutException) {
             LOG.atDebug()
                     .addKeyValue("remote", context.channel().remoteAddress())
-                    .addKeyValue("error", cause.toString())
+                    .addKeyValue("error", cause)
                     .log("peer connection failed");
         } else {
             broken.accept(cause);

@@ -25,9 +25,9 @@ import org.kvorum.http.web.HttpExchange;
 import org.kvorum.http.web.HttpRouter;
 import org.kvorum.sockets.ConnectionLimiter;
 import org.kvorum.sockets.FailedWrites;
-import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.RequestDecoder;
 import org.kvorum.sockets.SocketFile;
+import org.kvorum.text.ErrorText;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.peer.TransportContext;
@@ -85,7 +85,7 @@ public final class PeerPort implements AutoCloseable {
         var acceptor = new ConnectionLimiter(() -> environment.admits(Origin.OPERATION));
         var bound = loop.bind(url, acceptor, pipeline()).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new IOException(ListenFailure.reason(bound.cause()), bound.cause());
+            throw new IOException(ErrorText.of(bound.cause()), bound.cause());
         }
         listeners.add(bound.channel());
         if (url.unix()) {

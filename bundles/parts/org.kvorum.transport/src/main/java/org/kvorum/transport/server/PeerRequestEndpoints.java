@@ -290,7 +290,7 @@ final class PeerRequestEndpoints {
             } else {
                 LOG.atWarn()
                         .addKeyValue("path", exchange.rawPath())
-                        .addKeyValue("error", failure.toString())
+                        .addKeyValue("error", failure)
                         .log("failed to handle a peer request");
                 failed.accept(exchange);
             }

@@ -13,6 +13,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +93,7 @@ public final class ReceivedSnapshotFile {
                 requireSpace();
             }
         } catch (IOException e) {
-            failure = String.valueOf(e);
+            failure = ErrorText.of(e);
         }
         return failure == null;
     }
@@ -138,7 +139,7 @@ public final class ReceivedSnapshotFile {
                     disk.syncDirectory(directory);
                 }
             } catch (IOException e) {
-                failure = String.valueOf(e);
+                failure = ErrorText.of(e);
             }
         }
         if (failure != null) {
@@ -154,7 +155,7 @@ public final class ReceivedSnapshotFile {
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("file", temporary)
-                    .addKeyValue("error", e.toString())
+                    .addKeyValue("error", e)
                     .log("failed to delete a partially received snapshot");
         }
     }

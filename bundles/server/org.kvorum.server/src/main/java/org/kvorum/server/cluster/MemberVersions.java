@@ -45,7 +45,7 @@ public record MemberVersions(long memberId, Membership membership, Supplier<Peer
                     if (failure != null) {
                         LOG.atDebug()
                                 .addKeyValue("remote-member-id", Long.toHexString(id))
-                                .addKeyValue("error", failure.toString())
+                                .addKeyValue("error", failure)
                                 .log("failed to get version of remote member");
                         return Optional.<ReleaseVersion>empty();
                     }

@@ -58,7 +58,7 @@ final class ContainerCaches {
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue(flag, directory.toString())
-                    .addKeyValue("error", e.toString())
+                    .addKeyValue("error", e)
                     .log("cannot check whether the member's data is in a cache of the container");
         }
     }

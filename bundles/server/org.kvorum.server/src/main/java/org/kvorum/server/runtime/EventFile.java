@@ -127,9 +127,6 @@ public final class EventFile implements EventLog {
     }
 
     private void warn(String message, Exception cause) {
-        LOG.atWarn()
-                .addKeyValue("path", file)
-                .addKeyValue("error", cause.toString())
-                .log(message);
+        LOG.atWarn().addKeyValue("path", file).addKeyValue("error", cause).log(message);
     }
 }

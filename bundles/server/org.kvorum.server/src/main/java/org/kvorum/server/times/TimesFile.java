@@ -91,7 +91,7 @@ public record TimesFile(Disk disk, Path ownDirectory, long clusterId, boolean fs
     private void warn(String message, Exception cause) {
         LOG.atWarn()
                 .addKeyValue("path", path().toString())
-                .addKeyValue("error", cause.toString())
+                .addKeyValue("error", cause)
                 .log(message);
     }
 }

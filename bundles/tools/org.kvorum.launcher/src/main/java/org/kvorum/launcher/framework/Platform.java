@@ -189,7 +189,7 @@ final class Platform {
         } catch (IOException | UnsupportedOperationException | IllegalStateException e) {
             if (stopping.getCount() > 0) {
                 LOG.atWarn()
-                        .addKeyValue("error", e.toString())
+                        .addKeyValue("error", e)
                         .log("cannot open the shell socket; the member continues without it");
             }
             return false;

@@ -11,6 +11,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.launcher.trust.TrustedPaths;
+import org.kvorum.text.ErrorText;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -64,7 +65,7 @@ final class PluginFile {
             var facts = Files.readAttributes(jar, BasicFileAttributes.class);
             return facts.lastModifiedTime() + " " + facts.size() + " " + facts.fileKey() + " " + whyUnsafe(jar, trust);
         } catch (IOException e) {
-            return e.toString();
+            return ErrorText.of(e);
         }
     }
 

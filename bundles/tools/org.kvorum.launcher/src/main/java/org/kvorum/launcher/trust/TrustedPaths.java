@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.kvorum.text.ErrorText;
 
 /**
  * Decides whether code may come from a path. Only root and the user of this process may be able to change it: every
@@ -96,7 +97,7 @@ public final class TrustedPaths {
             }
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("its owner is unknown: " + e);
+            return Optional.of("its owner is unknown: " + ErrorText.of(e));
         }
     }
 

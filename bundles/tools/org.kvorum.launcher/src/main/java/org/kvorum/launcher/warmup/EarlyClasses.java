@@ -59,7 +59,7 @@ public final class EarlyClasses {
         } catch (IOException | ClassNotFoundException | LinkageError e) {
             LoggerFactory.getLogger(EarlyClasses.class)
                     .atInfo()
-                    .addKeyValue("error", e.toString())
+                    .addKeyValue("error", e)
                     .log("failed to preload some classes; the first requests will be slower");
         }
     }

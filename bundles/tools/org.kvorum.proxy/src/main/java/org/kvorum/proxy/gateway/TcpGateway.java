@@ -18,8 +18,8 @@ import java.util.Iterator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.Sockets;
+import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,8 +56,7 @@ final class TcpGateway implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             close();
-            throw new IOException(
-                    "cannot listen on " + address + ": " + ListenFailure.reason(bound.cause()), bound.cause());
+            throw new IOException("cannot listen on " + address + ": " + ErrorText.of(bound.cause()), bound.cause());
         }
         this.listening = bound.channel();
     }
