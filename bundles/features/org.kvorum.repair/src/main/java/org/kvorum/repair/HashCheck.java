@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.SupervisedMember;
-import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.member.HashComparison;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
@@ -157,7 +157,7 @@ final class HashCheck implements MaintenanceTask {
                 .toList();
         long revision = revisionOf(asked, now);
         var timeout = TIMEOUT.plusSeconds(now.status().dbSizeBytes() / BYTES_PER_SECOND_MIN);
-        var unused = PeerHashes.ask(
+        var unused = HashComparison.collect(
                         asked,
                         revision,
                         (each, at) -> each.id() == now.ownId()

@@ -2,20 +2,12 @@
 package org.kvorum.repair;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.extension.RecoveringMember;
-import org.kvorum.api.kv.HashComparison;
-import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.HashComparison;
 
-/** Compares the hashes of the healthy members for a recovering one. Loop of the recovery. */
+/** Keeps the result of a {@link RecoveryStep} that compares the hashes of the healthy members. Loop of the recovery. */
 final class PeerHashes {
     private static final Duration AGREEMENT_LASTS = Duration.ofMinutes(10);
     private static final Duration DISAGREEMENT_LASTS = Duration.ofSeconds(4);
@@ -58,7 +50,7 @@ final class PeerHashes {
         comparing = true;
         long begunNanos = context.nanos();
         // After a failure, the revision may be one that a member has compacted.
-        var unused = ask(
+        var unused = HashComparison.collect(
                         healthyQuorum.healthy(),
                         last == null ? healthyQuorum.revision() : 0,
                         (other, revision) ->
@@ -76,27 +68,5 @@ final class PeerHashes {
                                     group, context.nanos() + (all ? AGREEMENT_LASTS : DISAGREEMENT_LASTS).toNanos());
                         },
                         member.loop());
-    }
-
-    /**
-     * Queries all members in parallel. Never fails.
-     *
-     * @param revision one that all have; 0 to find one, which takes a second pass if the members are being written to
-     */
-    static CompletableFuture<HashComparison> ask(
-            List<MemberInfo> members, long revision, BiFunction<MemberInfo, Long, CompletionStage<KvHash>> query) {
-        return PeerQueries.of(members, member -> query.apply(member, revision)
-                        .thenApply(hash -> Optional.ofNullable(hash instanceof KvHash.Value value ? value : null)))
-                .thenCompose(responses -> {
-                    var revisions = responses.values().stream()
-                            .mapToLong(KvHash.Value::hashRevision)
-                            .summaryStatistics();
-                    if (revision == 0 && 0 < revisions.getMin() && revisions.getMin() < revisions.getMax()) {
-                        return ask(members, revisions.getMin(), query);
-                    }
-                    var byMember = new TreeMap<Long, KvHash.Value>();
-                    responses.forEach((member, hash) -> byMember.put(member.id(), hash));
-                    return CompletableFuture.completedFuture(new HashComparison(byMember));
-                });
     }
 }

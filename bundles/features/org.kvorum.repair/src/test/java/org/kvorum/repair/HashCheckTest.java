@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.HashComparison;
 
 final class HashCheckTest {
     /** Each letter is the hash of one member; a capital one is from another compaction, and a dot is no response. */

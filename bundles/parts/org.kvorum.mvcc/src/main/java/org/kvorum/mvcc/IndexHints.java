@@ -148,7 +148,7 @@ final class IndexHints {
 
     private static void warn(Exception cause) {
         LOG.atWarn()
-                .addKeyValue("error", cause.getMessage())
+                .addKeyValue("error", cause)
                 .log("failed to save the index hint file, so the next startup is slower; check the disk");
     }
 

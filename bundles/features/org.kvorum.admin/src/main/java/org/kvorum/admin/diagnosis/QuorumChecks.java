@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.Finding.Topic;
 import org.kvorum.admin.diagnosis.MemberState.Condition;
-import org.kvorum.api.kv.HashComparison;
+import org.kvorum.api.member.HashComparison;
 import org.kvorum.command.AlarmRequest;
 
 /** Finds what concerns the whole cluster: the quorum, the leader, and whether they have the same data. */

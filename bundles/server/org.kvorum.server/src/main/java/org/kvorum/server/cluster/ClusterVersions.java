@@ -95,7 +95,7 @@ public final class ClusterVersions {
                     if (failure != null) {
                         LOG.atWarn()
                                 .addKeyValue("cluster-version", version.brief())
-                                .addKeyValue("error", failure.getMessage())
+                                .addKeyValue("error", failure)
                                 .log("failed to update cluster version");
                     }
                 }));

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -15,14 +14,15 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.HashComparison;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.concurrent.Futures;
+import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Detects members whose keys differ from those of the others, by comparing hashes at the same revision. The rules are
@@ -72,19 +72,6 @@ public final class CorruptionChecks {
     }
 
     /**
-     * The response of a peer.
-     *
-     * @param hash {@code null} if the request has failed
-     * @param error why it has failed; otherwise empty
-     */
-    private record Answer(long id, @Nullable KvHash hash, String error) {
-        /** Returns the hash, {@code null} if the peer has none for the revision. */
-        KvHash.@Nullable Value value() {
-            return hash instanceof KvHash.Value value ? value : null;
-        }
-    }
-
-    /**
      * Compares the keys of a starting member with those of its running peers. Blocks.
      *
      * @throws StartException if they differ
@@ -95,22 +82,15 @@ public final class CorruptionChecks {
             throw new AssertionError("no hash for the current revision");
         }
         var different = new ArrayList<String>();
-        var answers = ask(local.hashRevision()).join();
-        var hashes = comparison(local, answers);
-        for (var response : answers) {
-            if (response.hash() == null) {
-                report(response, local, "failed hash kv request");
-            } else if (response.hash() instanceof KvHash.FutureRevision) {
-                report(response, local, "cannot fetch hash from slow remote peer");
-            } else if (response.hash() instanceof KvHash.Compacted) {
-                report(response, local, "cannot fetch hash from remote peer; local member is behind");
-            } else if (!hashes.comparableWith(own.id()).contains(response.id())) {
-                report(response, local, "found different compact revision values from remote peer");
-            } else if (hashes.differentFrom(own.id()).contains(response.id())) {
-                report(response, local, "found different hash values from remote peer");
-                different.add(hex(response.id()));
+        var hashes = ask(local, true).join();
+        hashes.byMember().forEach((id, remote) -> {
+            if (!hashes.comparableWith(own.id()).contains(id)) {
+                warning(id, local, remote).log("found different compact revision values from remote peer");
+            } else if (hashes.differentFrom(own.id()).contains(id)) {
+                warning(id, local, remote).log("found different hash values from remote peer");
+                different.add(hex(id));
             }
-        }
+        });
         if (!different.isEmpty()) {
             var message = hex(own.id()) + " found data inconsistency with peers: at revision " + local.hashRevision()
                     + ", its hash differs from that of " + String.join(", ", different);
@@ -120,7 +100,7 @@ public final class CorruptionChecks {
                     : new StartException(message + "; " + remedy);
         }
         int compared = hashes.comparableWith(own.id()).size() - 1;
-        (compared == 0 && !answers.isEmpty() ? log.atWarn() : log.atInfo())
+        (compared == 0 && 1 < membership.members().size() ? log.atWarn() : log.atInfo())
                 .addKeyValue("local-member-id", hex(own.id()))
                 .addKeyValue("number-of-peers-checked", compared)
                 .log(
@@ -152,7 +132,7 @@ public final class CorruptionChecks {
             var checked = own.leading().getAsBoolean() ? check.get() : CompletableFuture.<Void>completedFuture(null);
             var unused = checked.whenComplete((done, failure) -> {
                 if (failure != null) {
-                    log.atWarn().addKeyValue("error", failure.toString()).log("failed to check the hashes of members");
+                    log.atWarn().addKeyValue("error", failure).log("failed to check the hashes of members");
                 }
                 repeat(loop, interval, check);
             });
@@ -162,15 +142,15 @@ public final class CorruptionChecks {
     private CompletableFuture<Void> compare() {
         return own.hash().apply(0).thenCompose(first -> {
             var before = (KvHash.Value) first;
-            return ask(before.hashRevision()).thenCompose(answers -> own.catchUp()
+            return ask(before, false).thenCompose(hashes -> own.catchUp()
                     .get()
                     .thenCompose(done -> own.hash().apply(0))
-                    .thenAccept(second -> judge(before, (KvHash.Value) second, answers)));
+                    .thenAccept(second -> judge(before, (KvHash.Value) second, hashes)));
         });
     }
 
     /** Raises at most one alarm, as etcd does. */
-    private void judge(KvHash.Value before, KvHash.Value after, List<Answer> answers) {
+    private void judge(KvHash.Value before, KvHash.Value after, HashComparison hashes) {
         if (after.hash() != before.hash()
                 && after.hashRevision() == before.hashRevision()
                 && after.compactRevision() == before.compactRevision()) {
@@ -181,23 +161,20 @@ public final class CorruptionChecks {
             alarm.accept(own.id());
             return;
         }
-        var different = comparison(before, answers).differentFrom(own.id());
-        for (var response : answers) {
-            var remote = response.value();
-            if (remote == null) {
-                continue;
-            }
+        var different = hashes.differentFrom(own.id());
+        for (var response : hashes.byMember().entrySet()) {
+            var remote = response.getValue();
             @Nullable String reason = null;
             if (remote.currentRevision() > after.currentRevision()) {
                 reason = "revision from follower must be less than or equal to leader's";
             } else if (remote.compactRevision() > after.compactRevision()) {
                 reason = "compact revision from follower must be less than or equal to leader's";
-            } else if (different.contains(response.id())) {
+            } else if (different.contains(response.getKey())) {
                 reason = "same compact revision then hashes must match";
             }
             if (reason != null) {
-                report(response, before, reason);
-                alarm.accept(response.id());
+                warning(response.getKey(), before, remote).log(reason);
+                alarm.accept(response.getKey());
                 return;
             }
         }
@@ -221,19 +198,19 @@ public final class CorruptionChecks {
             return CompletableFuture.completedFuture(null);
         }
         var local = newestFirst.get(index);
-        return ask(local.hashRevision())
-                .thenCompose(answers -> judgeCompaction(local, answers)
+        int members = membership.members().size();
+        return ask(local, false)
+                .thenCompose(hashes -> judgeCompaction(local, hashes, members)
                         ? CompletableFuture.completedFuture(null)
                         : compareCompactions(newestFirst, index + 1));
     }
 
     /** Returns whether the comparison had a result. The quorum is right; the members with other hashes are corrupt. */
-    private boolean judgeCompaction(KvHash.Value local, List<Answer> answers) {
-        var hashes = comparison(local, answers);
+    private boolean judgeCompaction(KvHash.Value local, HashComparison hashes, int members) {
         var comparable = hashes.comparableWith(own.id());
         int compared = comparable.size() - 1;
         if (hashes.differentFrom(own.id()).isEmpty()) {
-            if (compared < answers.size() || answers.isEmpty()) {
+            if (comparable.size() < members || compared == 0) {
                 return false;
             }
             comparedCompaction = local.hashRevision();
@@ -243,7 +220,7 @@ public final class CorruptionChecks {
                     .log("successfully checked hash on whole cluster");
             return true;
         }
-        int quorum = (answers.size() + 1) / 2 + 1;
+        int quorum = members / 2 + 1;
         var group = hashes.among(comparable).largestGroup();
         boolean decided = group.size() >= quorum;
         var corrupt =
@@ -261,60 +238,54 @@ public final class CorruptionChecks {
         return true;
     }
 
-    /** As in etcd, a response is taken to be for the requested revision, whichever it names. */
-    private HashComparison comparison(KvHash.Value local, List<Answer> answers) {
-        var hashes = new HashMap<>(Map.of(own.id(), local));
-        for (var response : answers) {
-            if (response.hash() instanceof KvHash.Value remote) {
-                hashes.put(
-                        response.id(),
-                        new KvHash.Value(
-                                remote.hash(),
-                                remote.compactRevision(),
-                                local.hashRevision(),
-                                remote.currentRevision()));
-            }
-        }
-        return new HashComparison(hashes);
-    }
-
-    /** Requests the hash of all other members at the revision. */
-    private CompletableFuture<List<Answer>> ask(long revision) {
-        var answers = new ArrayList<CompletableFuture<Answer>>();
-        for (var member : membership.members()) {
-            if (member.id() != own.id()) {
-                answers.add(client.get()
+    /** Requests the hashes of all members at the revision of the local one. */
+    private CompletableFuture<HashComparison> ask(KvHash.Value local, boolean verbose) {
+        var others = membership.members().stream()
+                .filter(member -> member.id() != own.id())
+                .toList();
+        return HashComparison.collect(others, local.hashRevision(), (member, revision) -> client.get()
                         .hashKv(member.peerUrls(), own.clusterId(), revision, TIMEOUT)
-                        .handle((hash, failure) -> failure == null
-                                ? new Answer(member.id(), hash, "")
-                                : new Answer(member.id(), null, text(Futures.unwrap(failure))))
-                        .toCompletableFuture());
-            }
-        }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+                        .whenComplete((hash, failure) -> {
+                            if (verbose && failure != null) {
+                                warning(member.id(), local, null)
+                                        .addKeyValue("error", ErrorText.of(failure))
+                                        .log("failed hash kv request");
+                            } else if (verbose && !(hash instanceof KvHash.Value)) {
+                                warning(member.id(), local, null)
+                                        .log(
+                                                hash instanceof KvHash.Compacted
+                                                        ? "cannot fetch hash from remote peer; local member is behind"
+                                                        : "cannot fetch hash from slow remote peer");
+                            }
+                        }))
+                .thenApply(remote -> {
+                    // As in etcd, a response is taken to be for the requested revision, whichever it names.
+                    var all = new HashMap<>(Map.of(own.id(), local));
+                    remote.byMember()
+                            .forEach((id, hash) -> all.put(
+                                    id,
+                                    new KvHash.Value(
+                                            hash.hash(),
+                                            hash.compactRevision(),
+                                            local.hashRevision(),
+                                            hash.currentRevision())));
+                    return new HashComparison(all);
+                });
     }
 
-    private void report(Answer response, KvHash.Value local, String message) {
+    private LoggingEventBuilder warning(long id, KvHash.Value local, KvHash.@Nullable Value remote) {
         var line = log.atWarn()
                 .addKeyValue("local-member-id", hex(own.id()))
                 .addKeyValue("local-member-revision", local.hashRevision())
                 .addKeyValue("local-member-compact-revision", local.compactRevision())
                 .addKeyValue("local-member-hash", Integer.toUnsignedLong(local.hash()))
-                .addKeyValue("remote-peer-id", hex(response.id()));
-        var remote = response.value();
+                .addKeyValue("remote-peer-id", hex(id));
         if (remote != null) {
             line = line.addKeyValue("remote-peer-revision", remote.currentRevision())
                     .addKeyValue("remote-peer-compact-revision", remote.compactRevision())
                     .addKeyValue("remote-peer-hash", Integer.toUnsignedLong(remote.hash()));
-        } else if (response.hash() == null) {
-            line = line.addKeyValue("error", response.error());
         }
-        line.log(message);
-    }
-
-    private static String text(Throwable failure) {
-        return Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
+        return line;
     }
 
     private static String hex(long id) {

@@ -75,7 +75,7 @@ public record Downgrades(
                 .handle((done, failure) -> {
                     if (failure != null) {
                         var cause = failure.getCause() == null ? failure : failure.getCause();
-                        LOG.atError().addKeyValue("error", cause.getMessage()).log("failed to cancel downgrade");
+                        LOG.atError().addKeyValue("error", cause).log("failed to cancel downgrade");
                     }
                     return null;
                 });

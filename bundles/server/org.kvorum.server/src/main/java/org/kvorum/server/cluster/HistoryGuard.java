@@ -380,7 +380,7 @@ public final class HistoryGuard {
                 warned = true;
                 LOG.atWarn()
                         .addKeyValue("remote-peer-id", Long.toHexString(id))
-                        .addKeyValue("error", failure.getMessage())
+                        .addKeyValue("error", failure)
                         .log("cannot compare the log with a connected peer; " + (moved ? "accepting" : "ignoring")
                                 + " its messages");
                 if (moved) {

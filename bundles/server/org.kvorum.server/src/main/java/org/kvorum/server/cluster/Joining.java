@@ -142,7 +142,7 @@ public final class Joining {
                     && attempt == attempts.get()
                     && !(cause instanceof RequestException refusal && refusal.error() == ErrorCode.STOPPED)) {
                 describe(LOG.atWarn())
-                        .addKeyValue("error", cause.getMessage())
+                        .addKeyValue("error", cause)
                         .log("failed to publish local member to cluster through raft");
                 loop.schedule(PUBLISH_RETRY, this::tryToPublish);
             }

@@ -281,7 +281,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         }
         loop.execute(() -> {
             if (voter != null) {
-                LOG.atWarn().addKeyValue("error", cause.getMessage()).log(NO_VOTE);
+                LOG.atWarn().addKeyValue("error", cause).log(NO_VOTE);
                 try {
                     stopVoting();
                 } catch (IOException e) {

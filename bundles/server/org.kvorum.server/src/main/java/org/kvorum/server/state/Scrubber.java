@@ -156,7 +156,7 @@ public final class Scrubber {
 
         private void warn(Part part, Exception cause, String message) {
             errors.add(1, part.name());
-            LOG.atWarn().addKeyValue("error", cause.getMessage()).log(message);
+            LOG.atWarn().addKeyValue("error", cause).log(message);
         }
 
         private void end() {

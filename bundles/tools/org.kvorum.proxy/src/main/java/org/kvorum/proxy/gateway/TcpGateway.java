@@ -126,7 +126,7 @@ final class TcpGateway implements AutoCloseable {
             if (targets.failed(target)) {
                 LOG.atWarn()
                         .addKeyValue("address", target)
-                        .addKeyValue("error", done.cause().getMessage())
+                        .addKeyValue("error", done.cause())
                         .log("deactivated an endpoint");
             }
             connect(client, left);
