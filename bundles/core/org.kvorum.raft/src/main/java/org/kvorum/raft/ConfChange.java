@@ -11,9 +11,4 @@ import org.kvorum.bytes.Bytes;
  * @param nodeId the member; 0 in an entry that was rejected and became a no-op
  * @param context opaque to the consensus; etcd keeps the member's JSON here
  */
-public record ConfChange(long id, ConfChangeType type, long nodeId, Bytes context) {
-    /** Returns the same change as {@link ConfChangeV2}. */
-    public ConfChangeV2 asV2() {
-        return ConfChangeV2.of(new ConfChangeSingle(type, nodeId), context);
-    }
-}
+public record ConfChange(long id, ConfChangeType type, long nodeId, Bytes context) {}

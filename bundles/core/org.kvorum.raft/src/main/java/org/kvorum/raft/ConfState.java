@@ -4,7 +4,8 @@ package org.kvorum.raft;
 import java.util.List;
 
 /**
- * The membership at a point of the log ({@code raftpb.ConfState}). Ids are kept in the order given.
+ * The membership at a point of the log ({@code raftpb.ConfState}). Ids are kept in the order given. The fields of a
+ * joint configuration are only decoded: like etcd's server, Kvorum changes one member at a time.
  *
  * @param voters the voters (of the incoming configuration when joint)
  * @param learners the learners

@@ -4,7 +4,7 @@ package org.kvorum.raft;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.kvorum.raft.confchange.RaftMembership;
+import org.kvorum.raft.quorum.RaftMembership;
 import org.kvorum.raft.tracker.Inflights;
 import org.kvorum.raft.tracker.Tracker;
 
@@ -202,7 +202,7 @@ final class Consensus {
      * <p>The state machine may still apply entries from before a snapshot that has already replaced the log. Such a
      * change affects only {@code machineMembership}, not the current membership.
      */
-    RaftMembership changeMembership(ConfChangeV2 change) {
+    RaftMembership changeMembership(ConfChange change) {
         machineMembership = Memberships.change(machineMembership, change);
         if (restored.isEmpty()) {
             switchTo(machineMembership);

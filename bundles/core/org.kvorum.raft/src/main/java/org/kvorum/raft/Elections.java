@@ -61,7 +61,7 @@ final class Elections {
         boolean preVote = kind == Kind.PRE_ELECTION;
         consensus.becomeCandidate(preVote);
         long term = preVote ? consensus.term() + 1 : consensus.term();
-        for (long voter : consensus.tracker().membership().allVoters()) {
+        for (long voter : consensus.tracker().membership().voters()) {
             if (voter == consensus.id()) {
                 // The own vote, too, counts only when it is on disk.
                 consensus.outbox().sendAfterAppend(new Message.VoteResponse(voter, voter, term, preVote, true));

@@ -7,6 +7,6 @@ public enum EntryType {
     NORMAL,
     /** A single membership change ({@code raftpb.ConfChange}). */
     CONF_CHANGE,
-    /** A membership change that may be joint ({@code raftpb.ConfChangeV2}). */
+    /** A membership change that may be joint ({@code raftpb.ConfChangeV2}). A leader refuses it. */
     CONF_CHANGE_V2
 }

@@ -284,11 +284,11 @@ final class Leader extends RoleBehavior {
     }
 
     private boolean isAllowed(Entry entry) {
-        if (consensus.log().applied() < pendingConfIndex) {
+        if (consensus.log().applied() < pendingConfIndex || entry.type() != EntryType.CONF_CHANGE) {
             return false;
         }
         try {
-            var change = Memberships.changeIn(entry).orElseThrow();
+            var change = RaftCodec.decodeConfChange(entry.data());
             Memberships.change(consensus.tracker().membership(), change);
             return true;
         } catch (WireFormatException | IllegalArgumentException e) {
@@ -306,17 +306,11 @@ final class Leader extends RoleBehavior {
     void applied(long payloadBytes) {
         // Entries of earlier leaders were never counted.
         uncommittedBytes = Math.max(0, uncommittedBytes - payloadBytes);
-        if (consensus.tracker().membership().autoLeave()
-                && pendingConfIndex <= consensus.log().applied()) {
-            var leave = new Entry(0, 0, EntryType.CONF_CHANGE_V2, RaftCodec.encode(ConfChangeV2.LEAVE_JOINT));
-            propose(new Message.Propose(consensus.id(), consensus.id(), List.of(leave)));
-        }
     }
 
     @Override
     boolean awaitsApplied() {
-        return consensus.log().applied() < pendingConfIndex
-                || consensus.tracker().membership().autoLeave();
+        return consensus.log().applied() < pendingConfIndex;
     }
 
     @Override

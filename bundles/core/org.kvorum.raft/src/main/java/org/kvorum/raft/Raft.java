@@ -79,16 +79,8 @@ public final class Raft {
 
     /** Proposes a membership change. If this member is the leader, an invalid change is rejected immediately. */
     public Outcome proposeConfChange(ConfChange change) {
-        return proposeConfChange(EntryType.CONF_CHANGE, RaftCodec.encode(change));
-    }
-
-    /** Proposes a membership change that may use a joint configuration. */
-    public Outcome proposeConfChange(ConfChangeV2 change) {
-        return proposeConfChange(EntryType.CONF_CHANGE_V2, RaftCodec.encode(change));
-    }
-
-    private Outcome proposeConfChange(EntryType type, Bytes data) {
-        return step(new Message.Propose(consensus.id(), consensus.id(), List.of(new Entry(0, 0, type, data))));
+        var entry = new Entry(0, 0, EntryType.CONF_CHANGE, RaftCodec.encode(change));
+        return step(new Message.Propose(consensus.id(), consensus.id(), List.of(entry)));
     }
 
     /**
@@ -248,19 +240,11 @@ public final class Raft {
     /**
      * Applies a committed membership change and returns the new membership. Call it before {@link #applied} for the
      * same entry.
-     */
-    public ConfState applyConfChange(ConfChange change) {
-        return applyConfChange(change.asV2());
-    }
-
-    /**
-     * Applies a committed membership change and returns the new membership. Call it before {@link #applied} for the
-     * same entry.
      *
      * @throws IllegalArgumentException if the change is not valid in the current membership; a leader would have
      *     rejected it
      */
-    public ConfState applyConfChange(ConfChangeV2 change) {
+    public ConfState applyConfChange(ConfChange change) {
         return Memberships.toConfState(consensus.changeMembership(change));
     }
 

@@ -23,7 +23,6 @@ import org.kvorum.bytes.wire.WireWriter;
 public final class RaftCodec {
     private static final EntryType[] ENTRY_TYPES = EntryType.values();
     private static final ConfChangeType[] CONF_CHANGE_TYPES = ConfChangeType.values();
-    private static final ConfChangeTransition[] CONF_CHANGE_TRANSITIONS = ConfChangeTransition.values();
 
     private RaftCodec() {}
 
@@ -197,49 +196,6 @@ public final class RaftCodec {
             }
         }
         return new ConfChange(id, constant(CONF_CHANGE_TYPES, type, "membership change"), nodeId, context);
-    }
-
-    /** Returns the {@code raftpb.ConfChangeV2} bytes, the data of an entry of type {@link EntryType#CONF_CHANGE_V2}. */
-    public static Bytes encode(ConfChangeV2 change) {
-        var out = new WireWriter(change.context().length() + 64);
-        // Omit the default transition: the change that leaves a joint configuration is identified by being empty.
-        out.varint(1, change.transition().ordinal());
-        for (var single : change.changes()) {
-            out.message(
-                    2, step -> step.varintPresent(1, single.type().ordinal()).varintPresent(2, single.nodeId()));
-        }
-        return out.bytes(3, change.context()).toBytes();
-    }
-
-    /** Reads a {@code raftpb.ConfChangeV2}. */
-    public static ConfChangeV2 decodeConfChangeV2(Bytes bytes) {
-        var in = new WireReader(bytes);
-        int transition = 0;
-        List<ConfChangeSingle> changes = new ArrayList<>();
-        var context = Bytes.EMPTY;
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> transition = in.int32();
-                case BYTES + 2 -> changes.add(decodeConfChangeSingle(in.bytes()));
-                case BYTES + 3 -> context = in.bytes();
-                default -> in.skip();
-            }
-        }
-        return new ConfChangeV2(constant(CONF_CHANGE_TRANSITIONS, transition, "transition"), changes, context);
-    }
-
-    private static ConfChangeSingle decodeConfChangeSingle(Bytes bytes) {
-        var in = new WireReader(bytes);
-        int type = 0;
-        long nodeId = 0;
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> type = in.int32();
-                case VARINT + 2 -> nodeId = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new ConfChangeSingle(constant(CONF_CHANGE_TYPES, type, "membership change"), nodeId);
     }
 
     static void writeSnapshot(WireWriter out, Snapshot snapshot) {

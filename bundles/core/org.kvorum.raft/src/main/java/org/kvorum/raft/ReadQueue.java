@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.raft.quorum.JointQuorum;
+import org.kvorum.raft.quorum.Majority;
 
 /**
  * Linearizable reads that wait until a quorum has confirmed the leadership (thesis, section 6.4).
@@ -50,7 +50,7 @@ final class ReadQueue {
     }
 
     /** Processes the context that a member has returned; passes on all reads that a quorum has confirmed. */
-    void confirm(long from, Bytes echo, JointQuorum quorum, Consumer<Confirmed> done) {
+    void confirm(long from, Bytes echo, Majority quorum, Consumer<Confirmed> done) {
         if (echo.length() != Long.BYTES) {
             return;
         }

@@ -88,19 +88,6 @@ class RaftCodecTest {
     void membershipChangesRoundTrip() {
         var change = new ConfChange(0x1122334455667788L, ConfChangeType.ADD_LEARNER_NODE, -7, CONTEXT);
         assertThat(RaftCodec.decodeConfChange(RaftCodec.encode(change))).isEqualTo(change);
-        var joint = new ConfChangeV2(
-                ConfChangeTransition.JOINT_EXPLICIT,
-                List.of(
-                        new ConfChangeSingle(ConfChangeType.ADD_NODE, 1),
-                        new ConfChangeSingle(ConfChangeType.REMOVE_NODE, 2)),
-                CONTEXT);
-        assertThat(RaftCodec.decodeConfChangeV2(RaftCodec.encode(joint))).isEqualTo(joint);
-    }
-
-    @Test
-    void changeThatLeavesAJointConfigurationHasNoBytes() {
-        assertThat(RaftCodec.encode(ConfChangeV2.LEAVE_JOINT)).isEqualTo(Bytes.EMPTY);
-        assertThat(RaftCodec.decodeConfChangeV2(Bytes.EMPTY).leavesJoint()).isTrue();
     }
 
     static List<Message> messages() {

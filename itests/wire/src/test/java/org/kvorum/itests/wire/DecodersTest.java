@@ -86,7 +86,6 @@ class DecodersTest {
             "raftpb.Snapshot raft.RaftCodec decodeSnapshot",
             "raftpb.Message raft.RaftCodec decodeMessage",
             "raftpb.ConfChange raft.RaftCodec decodeConfChange",
-            "raftpb.ConfChangeV2 raft.RaftCodec decodeConfChangeV2",
             "etcdserverpb.LeaseKeepAliveRequest transport.net.LeaseMessages readRenewal",
             "etcdserverpb.LeaseKeepAliveResponse transport.net.LeaseMessages readRenewed",
             "leasepb.LeaseInternalRequest transport.net.LeaseMessages readInternal",

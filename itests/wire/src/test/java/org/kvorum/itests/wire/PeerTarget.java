@@ -30,7 +30,7 @@ final class PeerTarget implements FuzzTarget {
             LeaseMessages::readInternal,
             LeaseMessages::readAlive,
             RaftCodec::decodeConfChange,
-            RaftCodec::decodeConfChangeV2);
+            RaftCodec::decodeConfState);
 
     private static int kind(FuzzInput in) {
         return in.u8() % (OTHERS + OTHER_DECODERS.size());

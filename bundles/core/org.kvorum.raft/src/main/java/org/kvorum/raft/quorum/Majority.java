@@ -4,12 +4,10 @@ package org.kvorum.raft.quorum;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
-/**
- * A set of voters that decides by majority. The empty set always agrees, so that it can represent the missing second
- * set of a joint quorum.
- */
+/** A set of voters that decides by majority. The empty set always agrees. */
 public final class Majority {
     /** The commit index of the empty set: no limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
@@ -21,19 +19,14 @@ public final class Majority {
         this.ids = ids.stream().mapToLong(Long::longValue).sorted().toArray();
     }
 
-    /** Returns whether there are no voters. */
-    public boolean isEmpty() {
-        return ids.length == 0;
+    /** Returns whether this member is the only voter. A removed leader is not, even if only one voter is left. */
+    public boolean isOnlyVoter(long id) {
+        return ids.length == 1 && ids[0] == id;
     }
 
-    /** Returns whether the member is a voter. */
-    public boolean contains(long id) {
-        return 0 <= Arrays.binarySearch(ids, id);
-    }
-
-    /** Returns the number of voters. */
-    public int size() {
-        return ids.length;
+    /** Returns whether these members are a quorum. */
+    public boolean isReachedBy(LongPredicate members) {
+        return 0 < committed(id -> members.test(id) ? 1 : 0);
     }
 
     /** Returns the highest index that a quorum of the voters has reached. */

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The rules of majorities: the commit index and the result of a vote, for one set of voters or for two. Pure functions.
- */
+/** The membership, and the rules of majorities: the commit index and the result of a vote. Pure functions. */
 @NullMarked
 package org.kvorum.raft.quorum;
 

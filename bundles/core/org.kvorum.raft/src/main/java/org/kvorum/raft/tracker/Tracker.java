@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.raft.confchange.RaftMembership;
-import org.kvorum.raft.quorum.JointQuorum;
+import org.kvorum.raft.quorum.Majority;
+import org.kvorum.raft.quorum.RaftMembership;
 import org.kvorum.raft.quorum.Vote;
 import org.kvorum.raft.quorum.VoteResult;
 
@@ -20,7 +20,7 @@ public final class Tracker {
     private final Map<Long, Boolean> votes = new TreeMap<>();
 
     private RaftMembership membership = RaftMembership.EMPTY;
-    private JointQuorum quorum = membership.quorum();
+    private Majority quorum = membership.quorum();
 
     /** Creates a tracker without members; {@code windows} creates an empty window for each member. */
     public Tracker(Supplier<Inflights> windows) {
@@ -96,7 +96,7 @@ public final class Tracker {
     }
 
     /** Returns the quorum rules of the current membership. */
-    public JointQuorum quorum() {
+    public Majority quorum() {
         return quorum;
     }
 

@@ -12,10 +12,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfChange;
-import org.kvorum.raft.ConfChangeSingle;
-import org.kvorum.raft.ConfChangeTransition;
 import org.kvorum.raft.ConfChangeType;
-import org.kvorum.raft.ConfChangeV2;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
@@ -160,19 +157,18 @@ final class Laboratory {
 
     /**
      * Parses changes such as {@code v3} (voter), {@code l4} (learner), {@code r2} (removed) and {@code u1} (updated).
-     * Without changes, the result leaves a joint configuration.
+     * {@code joint} is an entry that a leader must refuse.
      */
     private static Object change(Bench bench, Notebook.Command command) {
-        List<ConfChangeSingle> steps = new ArrayList<>();
-        for (var word : command.arguments().subList(1, command.arguments().size())) {
-            steps.add(new ConfChangeSingle(changeType(word.charAt(0)), Long.parseLong(word.substring(1))));
-        }
-        var transition = ConfChangeTransition.valueOf(command.options().getOrDefault("transition", "AUTO"));
-        if (command.options().containsKey("v1")) {
-            var step = steps.get(0);
-            return bench.raft.proposeConfChange(new ConfChange(1, step.type(), step.nodeId(), Bytes.EMPTY));
-        }
-        return bench.raft.proposeConfChange(new ConfChangeV2(transition, steps, Bytes.EMPTY));
+        var word = command.arguments().get(1);
+        var joint = new Entry(0, 0, EntryType.CONF_CHANGE_V2, Bytes.EMPTY);
+        return word.equals("joint")
+                ? bench.raft.step(new Message.Propose(command.number(0), command.number(0), List.of(joint)))
+                : bench.raft.proposeConfChange(confChange(word));
+    }
+
+    static ConfChange confChange(String word) {
+        return new ConfChange(1, changeType(word.charAt(0)), Long.parseLong(word.substring(1)), Bytes.EMPTY);
     }
 
     static ConfChangeType changeType(char letter) {
@@ -229,9 +225,6 @@ final class Laboratory {
             var entry = bench.applying.remove();
             if (entry.type() == EntryType.CONF_CHANGE) {
                 bench.members = bench.raft.applyConfChange(RaftCodec.decodeConfChange(entry.data()));
-                out.append("now ").append(Trace.of(bench.members)).append('\n');
-            } else if (entry.type() == EntryType.CONF_CHANGE_V2) {
-                bench.members = bench.raft.applyConfChange(RaftCodec.decodeConfChangeV2(entry.data()));
                 out.append("now ").append(Trace.of(bench.members)).append('\n');
             }
             bench.raft.applied(entry.index());

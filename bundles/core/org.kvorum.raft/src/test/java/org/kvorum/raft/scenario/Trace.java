@@ -4,7 +4,6 @@ package org.kvorum.raft.scenario;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.raft.ConfChangeV2;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
@@ -29,18 +28,9 @@ final class Trace implements Message.Handler<String> {
             return position + " " + change.type() + "(" + change.nodeId() + ")";
         }
         if (entry.type() == EntryType.CONF_CHANGE_V2) {
-            return position + " " + of(RaftCodec.decodeConfChangeV2(entry.data()));
+            return position + " joint";
         }
         return entry.data().isEmpty() ? position : position + " \"" + entry.data() + "\"";
-    }
-
-    private static String of(ConfChangeV2 change) {
-        if (change.leavesJoint()) {
-            return "leave-joint";
-        }
-        return change.changes().stream()
-                .map(step -> step.type() + "(" + step.nodeId() + ")")
-                .collect(Collectors.joining("+"));
     }
 
     static String of(List<Entry> entries) {
@@ -53,16 +43,12 @@ final class Trace implements Message.Handler<String> {
 
     static String of(ConfState state) {
         var text = new StringBuilder("voters=").append(state.voters());
-        if (!state.votersOutgoing().isEmpty()) {
-            text.append("&&").append(state.votersOutgoing());
-        }
+
         if (!state.learners().isEmpty()) {
             text.append(" learners=").append(state.learners());
         }
-        if (!state.learnersNext().isEmpty()) {
-            text.append(" learnersNext=").append(state.learnersNext());
-        }
-        return text.append(state.autoLeave() ? " autoLeave" : "").toString();
+
+        return text.toString();
     }
 
     static String of(Ready ready) {

@@ -163,8 +163,6 @@ final class SimulatedMember {
         state.apply(entry);
         if (entry.type() == EntryType.CONF_CHANGE) {
             state.changed(raft.applyConfChange(RaftCodec.decodeConfChange(entry.data())));
-        } else if (entry.type() == EntryType.CONF_CHANGE_V2) {
-            state.changed(raft.applyConfChange(RaftCodec.decodeConfChangeV2(entry.data())));
         }
     }
 

@@ -10,10 +10,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfChange;
-import org.kvorum.raft.ConfChangeSingle;
-import org.kvorum.raft.ConfChangeTransition;
 import org.kvorum.raft.ConfChangeType;
-import org.kvorum.raft.ConfChangeV2;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.raft.RaftRole;
@@ -142,18 +139,7 @@ final class Simulation {
     }
 
     private void changeMembership(SimulatedMember member) {
-        if (random.nextInt(3) != 0) {
-            member.act(raft -> raft.proposeConfChange(new ConfChange(nextCommand++, anyType(), anyId(), Bytes.EMPTY)));
-        } else if (random.nextBoolean()) {
-            member.act(raft -> raft.proposeConfChange(ConfChangeV2.LEAVE_JOINT));
-        } else {
-            List<ConfChangeSingle> steps = new ArrayList<>();
-            for (int i = 0; i <= random.nextInt(4); i++) {
-                steps.add(new ConfChangeSingle(anyType(), anyId()));
-            }
-            var transition = any(List.of(ConfChangeTransition.values()));
-            member.act(raft -> raft.proposeConfChange(new ConfChangeV2(transition, steps, Bytes.EMPTY)));
-        }
+        member.act(raft -> raft.proposeConfChange(new ConfChange(nextCommand++, anyType(), anyId(), Bytes.EMPTY)));
     }
 
     private ConfChangeType anyType() {
@@ -185,7 +171,7 @@ final class Simulation {
         }
         var current = latest().status().confState();
         List<Long> ids = new ArrayList<>(current.voters());
-        ids.addAll(current.votersOutgoing());
+
         ids.addAll(current.learners());
         return member(ids.isEmpty() ? anyId() : any(ids));
     }
@@ -269,8 +255,7 @@ final class Simulation {
         var current = latest().state().members();
         for (long id : current.voters()) {
             var known = member(id).state().members();
-            if (!current.voters().containsAll(known.voters())
-                    || !current.voters().containsAll(known.votersOutgoing())) {
+            if (!current.voters().containsAll(known.voters())) {
                 return true;
             }
         }
@@ -298,8 +283,7 @@ final class Simulation {
     private static void stopIfRemovedLeader(SimulatedMember member) {
         var status = member.status();
         if (status.softState().role() == RaftRole.LEADER
-                && !status.confState().voters().contains(member.id())
-                && status.confState().votersOutgoing().isEmpty()) {
+                && !status.confState().voters().contains(member.id())) {
             member.crash();
             member.start();
         }
@@ -308,9 +292,7 @@ final class Simulation {
     /** Without this check, members outside the cluster would campaign forever. */
     private boolean isPart(SimulatedMember member) {
         var current = latest().state().members();
-        return current.voters().contains(member.id())
-                || current.votersOutgoing().contains(member.id())
-                || current.learners().contains(member.id());
+        return current.voters().contains(member.id()) || current.learners().contains(member.id());
     }
 
     private SimulatedMember latest() {
@@ -336,10 +318,7 @@ final class Simulation {
         if (leader == null) {
             return false;
         }
-        if (!leader.status().confState().votersOutgoing().isEmpty()) {
-            leader.act(raft -> raft.proposeConfChange(ConfChangeV2.LEAVE_JOINT));
-            return false;
-        }
+
         long before = invariants.lastCommitted();
         leader.act(raft -> raft.propose(commands()));
         for (int i = 0; i < 40; i++) {
