@@ -109,12 +109,6 @@ public final class FrameInput {
         return end - length;
     }
 
-    /** Adds a copy of a part of an array. */
-    public void add(byte[] source, int offset, int length) {
-        int index = extend(length);
-        System.arraycopy(source, offset, array, index, length);
-    }
-
     /** Adds the next {@code length} bytes of another input. */
     public void add(FrameInput source, int length) {
         ensureCapacity(length);

@@ -51,11 +51,6 @@ public final class ClusterHistory {
         return position;
     }
 
-    /** Returns the ID of the cluster that has responded last; 0 if it is unknown. */
-    public synchronized long clusterId() {
-        return clusterId;
-    }
-
     /** Adds a listener for changes of the history. It must not block. */
     public void onChange(Consumer<KvorumException> listener) {
         listeners.add(listener);
