@@ -11,7 +11,20 @@ import java.util.Map;
 
 /**
  * Performs the actions of the operator search on three hosts, which a subclass simulates or runs as processes. An
- * action is a command, an object and options. itests/README.md lists them.
+ * action is a command, an object and options. The object is usually a member, or {@code all}.
+ *
+ * <ul>
+ *   <li>{@code bootstrap ORIGIN} is always first. With the option {@code manual}, members have no self-repair.
+ *   <li>{@code write few}, {@code many} or {@code compacted} puts keys, in the last case beyond a Raft snapshot.
+ *   <li>{@code stop}, {@code start} and {@code restart} control the process, and {@code wait 70} lets seconds pass.
+ *   <li>{@code lead} transfers leadership, {@code add} adds a member, and {@code snapshot} copies a disk.
+ *   <li>{@code earlier}, {@code empty} and {@code original} restart on that copy, an empty disk, or the original.
+ *   <li>{@code other} restarts on a copy of the next member's disk.
+ *   <li>{@code deny} makes the files inaccessible for a while, and {@code cut} cuts or restores the network.
+ *   <li>{@code late} delays the network after each start.
+ *   <li>{@code auto-repair} and {@code replace-if-empty} toggle that flag.
+ *   <li>{@code force}, {@code restore}, {@code rebuild} and {@code replace} are deliberate recoveries.
+ * </ul>
  *
  * @param <D> a copy of a disk
  */

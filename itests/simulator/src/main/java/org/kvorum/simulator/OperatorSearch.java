@@ -12,7 +12,18 @@ import java.util.stream.Stream;
  * Searches for sequences of operator actions after which startup or self-repair has done harm. Some invariants hold
  * with any flags. For the others, the oracle is the same sequence without automation. A sequence has either mistakes,
  * which the operator {@linkplain OperatedCluster#undoMistakes undoes} at the end, or a deliberate recovery.
- * itests/README.md describes the actions and the checks.
+ *
+ * <p>{@link Operator} lists the actions. The checks are:
+ *
+ * <ul>
+ *   <li>No second cluster acknowledges writes from 5 s after the real one can reach it.
+ *   <li>An emptied member does not vote while a reachable peer knows it. No WAL has had entries of two histories.
+ *   <li>No write is lost that the oracle keeps, or that preceded the wrong disks of a single member.
+ *   <li>Nothing is quarantined, and no member is removed, except with {@code --replace-if-empty}.
+ *   <li>The cluster is available if the oracle's is, or if a quorum has kept its disks.
+ *   <li>If that flag has replaced a member or the disks have two histories, it may first need approvals.
+ *   <li>After a deliberate recovery, the cluster keeps serving beside one leftover member.
+ * </ul>
  */
 public final class OperatorSearch implements Search {
     private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
