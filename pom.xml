@@ -136,6 +136,7 @@
     </test.settings>
     <junit4.version>4.13.2</junit4.version>
     <assertj.version>3.27.6</assertj.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <pax.url.version>2.6.16</pax.url.version>
     <dnsjava.version>3.6.3</dnsjava.version>
@@ -551,6 +552,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
       </dependency>
       <dependency>
         <groupId>junit</groupId>

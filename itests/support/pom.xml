@@ -12,7 +12,7 @@
   <artifactId>org.kvorum.itests.support</artifactId>
 
   <name>org.kvorum.itests.support</name>
-  <description>What several of the tests need to set a member up: free ports, a name server, a proxy, optional programs, a step counter. A library for tests, no bundle.</description>
+  <description>What several of the tests need to set a member up: free ports, a name server, a proxy, processes, waits, optional programs, a step counter. A library for tests, no bundle.</description>
 
   <dependencies>
     <dependency>
@@ -22,6 +22,10 @@
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

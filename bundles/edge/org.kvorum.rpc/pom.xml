@@ -90,5 +90,10 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

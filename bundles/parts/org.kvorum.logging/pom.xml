@@ -24,5 +24,10 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.text</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -66,5 +66,10 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

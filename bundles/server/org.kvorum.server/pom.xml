@@ -132,14 +132,7 @@
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.itests.support</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 </project>

@@ -54,4 +54,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- The checks of prose are in neither tier. itests/lint and .ci/run select them with -Dkvorum.prose. -->
+    <profile>
+      <id>without-prose</id>
+      <activation>
+        <property>
+          <name>!kvorum.prose</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.excludes>**/WritingTest*,**/TerminologyTest*</surefire.excludes>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -143,6 +143,11 @@
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -83,6 +83,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -40,7 +40,6 @@
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.itests.support</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

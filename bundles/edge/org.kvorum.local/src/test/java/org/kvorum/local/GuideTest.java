@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.listener.WatchListener;
+import org.kvorum.itests.support.Await;
 import org.osgi.framework.Constants;
 
 /** The code that docs/extend/in-process.md shows. */
@@ -42,9 +42,7 @@ final class GuideTest {
             whiteboard.addListener(listener, properties);
             whiteboard.addWatch(services.watch(), Map.of());
             services.keyValue().put("conf/b", "2").join();
-            for (int i = 0; i < 12_000 && listener.limits().size() < 2; i++) {
-                LockSupport.parkNanos(10_000_000);
-            }
+            Await.every(10).until(() -> listener.limits().size() >= 2);
             whiteboard.removeWatch(services.watch());
         }
         assertThat(listener.limits()).containsOnly(Map.entry("conf/a", "1"), Map.entry("conf/b", "2"));

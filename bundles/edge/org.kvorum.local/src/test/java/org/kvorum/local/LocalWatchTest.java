@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +22,7 @@ import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.itests.support.Await;
 
 @SuppressWarnings("try") // a watch is held open and not asked anything
 final class LocalWatchTest {
@@ -177,9 +177,7 @@ final class LocalWatchTest {
             }
             CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)).get();
             // 30 MB were written. About 1 MB is queued; the hub holds back the rest.
-            while (node.hubs.counts().slowWatchers() == 0) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            Await.every(1).until(() -> node.hubs.counts().slowWatchers() != 0);
             go.countDown();
             for (long revision = 2; revision < 3_002; revision++) {
                 assertThat(told.take()).isEqualTo(revision);
@@ -228,9 +226,7 @@ final class LocalWatchTest {
             told.add(revision);
             watching.join().close();
         }));
-        while (watching.join().nextRevision() == 2) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.every(1).until(() -> watching.join().nextRevision() != 2);
         noThreadIsLeft();
         assertThat(told).containsExactly(2L);
         assertThat(watching.join().nextRevision()).isEqualTo(3);
@@ -269,9 +265,6 @@ final class LocalWatchTest {
     @AfterEach
     void noThreadIsLeft() {
         services.close();
-        for (int i = 0; i < 12_000 && !threads().isEmpty(); i++) {
-            LockSupport.parkNanos(10_000_000);
-        }
-        assertThat(threads()).isEmpty();
+        Await.every(10).untilAsserted(() -> assertThat(threads()).isEmpty());
     }
 }

@@ -16,13 +16,13 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.itests.support.Await;
 import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.rpc.fake.FakeMember;
 
@@ -233,10 +233,8 @@ final class ClusterEdgeTest {
 
         context.cancel(null);
 
-        for (int i = 0; i < 100_000 && fixture.member.openSnapshots() != 0; i++) {
-            LockSupport.parkNanos(1_000_000);
-        }
-        assertThat(fixture.member.openSnapshots()).isZero();
+        Await.every(1)
+                .untilAsserted(() -> assertThat(fixture.member.openSnapshots()).isZero());
     }
 
     @Test

@@ -6,10 +6,10 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.call.ResponseBuffers;
 import org.kvorum.http.grpc.Mounts;
+import org.kvorum.itests.support.Await;
 import org.kvorum.rpc.endpoints.PageMounts;
 import org.kvorum.rpc.fake.FakeMember;
 import org.kvorum.settings.MemberSettings;
@@ -65,9 +65,7 @@ final class EdgeFixture implements AutoCloseable {
         channel.shutdownNow();
         edge.close();
         loops.close();
-        // Threads that produce responses may still be ending. The timeout of the test reports a leak.
-        while (ResponseBuffers.unreleased() != 0 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        // Threads that produce responses may still be ending.
+        Await.every(1).until("all response buffers are released", () -> ResponseBuffers.unreleased() == 0);
     }
 }

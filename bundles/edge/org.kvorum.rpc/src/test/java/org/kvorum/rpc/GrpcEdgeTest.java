@@ -3,6 +3,7 @@ package org.kvorum.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.kvorum.itests.support.Await.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -666,23 +667,6 @@ final class GrpcEdgeTest {
             assertThat(failure.getStatus().getCode()).isEqualTo(code);
             assertThat(failure.getStatus().getDescription()).isEqualTo(text);
         });
-    }
-
-    private static void await(java.util.function.BooleanSupplier condition) {
-        org.assertj.core.api.Assertions.assertThat(new Poll(condition).holds()).isTrue();
-    }
-
-    /** Waits for a condition that another thread will fulfil. */
-    private record Poll(java.util.function.BooleanSupplier condition) {
-        boolean holds() {
-            for (int i = 0; i < 100_000; i++) {
-                if (condition.getAsBoolean()) {
-                    return true;
-                }
-                java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
-            }
-            return false;
-        }
     }
 
     /** Sends and receives bytes as they are. */

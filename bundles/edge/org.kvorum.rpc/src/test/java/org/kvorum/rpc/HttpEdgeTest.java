@@ -48,6 +48,7 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.itests.support.Await;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.rpc.fake.FakeMember;
@@ -265,10 +266,8 @@ final class HttpEdgeTest {
 
             assertThat(lines.readLine()).contains("\"events\":[{\"kv\":{\"key\":\"YQ==\"");
         }
-        for (int i = 0; i < 100_000 && fixture.member.hub().openStreams() > 0; i++) {
-            java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
-        }
-        assertThat(fixture.member.hub().openStreams()).isZero();
+        Await.every(1).untilAsserted(() -> assertThat(fixture.member.hub().openStreams())
+                .isZero());
     }
 
     @Test
@@ -332,9 +331,7 @@ final class HttpEdgeTest {
                 return java.util.List.of(
                         new RpcMethod.Bidirectional("Watch", MethodAccess.EVERYBODY, (context, responses) -> {
                             fixture.member.leadBy(0);
-                            for (int i = 0; i < 100_000 && !context.isCancelled(); i++) {
-                                java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
-                            }
+                            Await.every(1).until(context::isCancelled);
                             return new RequestStream() {
                                 @Override
                                 public void next(Bytes request) {}

@@ -18,6 +18,7 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.itests.support.Await;
 
 /** Answers at the end of a connection, which must arrive completely. */
 final class LastResponsesTest {
@@ -91,15 +92,15 @@ final class LastResponsesTest {
         return frames.toByteArray();
     }
 
-    private static void awaitRefusal(int port) throws InterruptedException {
-        while (true) {
+    private static void awaitRefusal(int port) {
+        Await.every(1).until(() -> {
             try (var probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 assertThat(probe.isConnected()).isTrue();
-                Thread.sleep(1);
+                return false;
             } catch (IOException refused) {
-                return;
+                return true;
             }
-        }
+        });
     }
 
     @Test

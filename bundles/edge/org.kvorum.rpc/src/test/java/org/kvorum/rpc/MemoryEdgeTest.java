@@ -16,13 +16,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +32,7 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.itests.support.Await;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.rpc.fake.FakeMember;
@@ -148,9 +149,9 @@ final class MemoryEdgeTest {
 
     /** Fails before a claim that nobody releases ends by itself. */
     private void awaitIdle() {
-        for (int i = 0; i < 20_000 && pool.used() > IDLE_BYTES; i++) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        Await.every(1)
+                .atMost(Duration.ofSeconds(22))
+                .until(() -> "an idle pool", pool::used, used -> used <= IDLE_BYTES);
         assertThat(pool.used()).isBetween(0L, (long) IDLE_BYTES);
     }
 

@@ -28,6 +28,7 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.itests.support.Await;
 import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.proto.mvccpb.KeyValue;
 import org.kvorum.proto.v3electionpb.LeaderResponse;
@@ -67,10 +68,8 @@ final class WebSocketTest {
         assertThat(frames.take()).contains("\"watch_id\":\"5\"").contains("\"key\":\"Yg==\"");
         socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
         assertThat(frames.take()).isEqualTo("closed 1000");
-        for (int i = 0; i < 100_000 && fixture.member.hub().openStreams() > 0; i++) {
-            Thread.sleep(1);
-        }
-        assertThat(fixture.member.hub().openStreams()).isZero();
+        Await.every(1).untilAsserted(() -> assertThat(fixture.member.hub().openStreams())
+                .isZero());
     }
 
     @Test

@@ -10,10 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Await;
 import org.kvorum.text.RotatingFile;
 
 class LogBackupsTest {
@@ -84,10 +84,7 @@ class LogBackupsTest {
 
     /** Waits for the thread that compresses and deletes old files. */
     private void await(List<String> expected) {
-        for (int i = 0; i < 12_000 && !names().equals(expected); i++) {
-            LockSupport.parkNanos(5_000_000);
-        }
-        assertThat(names()).isEqualTo(expected);
+        Await.every(5).untilAsserted(() -> assertThat(names()).isEqualTo(expected));
     }
 
     private List<String> names() {

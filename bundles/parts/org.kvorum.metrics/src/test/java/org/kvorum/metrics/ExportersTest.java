@@ -2,6 +2,7 @@
 package org.kvorum.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.support.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,12 +199,5 @@ final class ExportersTest {
         } catch (IOException e) {
             return "";
         }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        for (int i = 0; i < 24_000 && !condition.getAsBoolean(); i++) {
-            LockSupport.parkNanos(5_000_000);
-        }
-        assertThat(condition.getAsBoolean()).isTrue();
     }
 }

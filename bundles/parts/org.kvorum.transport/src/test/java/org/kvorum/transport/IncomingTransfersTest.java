@@ -2,6 +2,7 @@
 package org.kvorum.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.support.Await.await;
 
 import java.io.File;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class IncomingTransfersTest {
     void aPartIsDeletedAfterAWhile() throws Exception {
         try (var node = Node.hasty(0xa, directory)) {
             begin(node, "1").close();
-            Await.until("the part is deleted", () -> sizes(node).isEmpty());
+            await("the part is deleted", () -> sizes(node).isEmpty());
             assertThat(offset(node, "1")).isEmpty();
         }
     }
@@ -96,7 +97,7 @@ final class IncomingTransfersTest {
     void nothingIsKeptForASenderThatCannotResume() throws Exception {
         try (var node = Node.patient(0xa, directory)) {
             begin(node, "").close();
-            Await.until("the part is deleted", () -> sizes(node).isEmpty());
+            await("the part is deleted", () -> sizes(node).isEmpty());
         }
     }
 
@@ -109,7 +110,7 @@ final class IncomingTransfersTest {
         var socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
         var part = body(snapshot(7), DATABASE.substring(0, PART));
         socket.getOutputStream().write(Bytes.utf8(head).concat(part).toByteArray());
-        Await.until("the part has arrived", () -> sizes(node).equals(List.of((long) PART)));
+        await("the part has arrived", () -> sizes(node).equals(List.of((long) PART)));
         return socket;
     }
 

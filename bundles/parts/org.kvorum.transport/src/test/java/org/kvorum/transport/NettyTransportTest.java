@@ -4,6 +4,7 @@ package org.kvorum.transport;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.kvorum.itests.support.Await.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.itests.support.FaultProxy;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
@@ -51,7 +53,7 @@ final class NettyTransportTest {
             Node.connect(a, b);
             a.reach(b);
             b.reach(a);
-            Await.until("both are active", () -> a.isActive(b) && b.isActive(a));
+            await("both are active", () -> a.isActive(b) && b.isActive(a));
             a.forget();
             b.forget();
             List<Message> appends = appends(a, b, 500);
@@ -65,7 +67,7 @@ final class NettyTransportTest {
                 mixed.add(others.get(i));
             }
             a.transport.send(mixed);
-            Await.until(
+            await(
                     "all are there",
                     () -> count(b, Message.Append.class) == 500 && count(b, Message.ReadIndex.class) == 500);
             assertThat(b.messages.stream().filter(Message.Append.class::isInstance))
@@ -83,7 +85,7 @@ final class NettyTransportTest {
                 var b = Node.patient(0xb, directory)) {
             Node.connect(a, b);
 
-            Await.until("the round-trip time is known", () -> metrics.page(null)
+            await("the round-trip time is known", () -> metrics.page(null)
                     .body()
                     .toStringUtf8()
                     .contains("etcd_network_peer_round_trip_time_seconds_count{To=\"b\"} 1"));
@@ -139,9 +141,9 @@ final class NettyTransportTest {
                 a.transport.addPeer(b.id, List.of(b.url()));
                 // B does not know A, so A's streams are refused, and those of B to A do not exist.
                 a.heartbeat(b, 1);
-                Await.until("it arrives", () -> b.received.get() == 1);
+                await("it arrives", () -> b.received.get() == 1);
                 b.heartbeat(a, 1);
-                Await.until("an answer is tried", () -> b.failures.contains(SendFailure.NOT_REACHED));
+                await("an answer is tried", () -> b.failures.contains(SendFailure.NOT_REACHED));
                 assertThat(b.failures).doesNotContain(SendFailure.UNKNOWN_PEER);
             }
         }
@@ -153,9 +155,9 @@ final class NettyTransportTest {
             try (var b = Node.patient(0xb, directory)) {
                 assertThat(a.transport.acceptsBoundProposals(b.id)).isFalse();
                 Node.connect(a, b);
-                Await.until("its stream is open", () -> a.transport.acceptsBoundProposals(b.id));
+                await("its stream is open", () -> a.transport.acceptsBoundProposals(b.id));
             }
-            Await.until("it is gone", () -> a.disconnected.contains(0xbL));
+            await("it is gone", () -> a.disconnected.contains(0xbL));
             assertThat(a.transport.acceptsBoundProposals(0xb)).isTrue();
 
             new Wire(a).post("/raft", RaftCodec.encode(new Message.Heartbeat(a.id, 0xb, 2, 0, Bytes.EMPTY)));
@@ -197,7 +199,7 @@ final class NettyTransportTest {
                     new Message.TimeoutNow(0xdead, a.id, 1),
                     new Message.TimeoutNow(a.id, a.id, 1),
                     new Message.TimeoutNow(0, a.id, 1)));
-            Await.until("it is named", () -> !a.failures.isEmpty());
+            await("it is named", () -> !a.failures.isEmpty());
             assertThat(a.failures).containsExactly(SendFailure.UNKNOWN_PEER);
             assertThatThrownBy(
                             () -> a.transport.send(List.of(new Message.InstallSnapshot(0xb, a.id, 1, Snapshot.EMPTY))))
@@ -224,7 +226,7 @@ final class NettyTransportTest {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);
                 var c = Node.start(0xc, directory);
-                var toA = new CuttingProxy(a.port())) {
+                var toA = FaultProxy.to(a.port())) {
             // B reads from A, and sends to it, through the proxy only.
             a.transport.addPeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(toA.url()));
@@ -232,11 +234,11 @@ final class NettyTransportTest {
             Node.connect(b, c);
             for (int round = 0; round < 5; round++) {
                 a.reach(b);
-                Await.until("A writes a stream to B", () -> a.isActive(b) && a.isActive(c));
+                await("A writes a stream to B", () -> a.isActive(b) && a.isActive(c));
                 a.forget();
                 b.forget();
                 var tries = new AtomicInteger();
-                Await.until("the loss is named", () -> {
+                await("the loss is named", () -> {
                     // The stream may come up only now, so that one cut may come too early.
                     if (tries.getAndIncrement() % 100 == 0) {
                         toA.cut();
@@ -255,11 +257,11 @@ final class NettyTransportTest {
     void streamKeepsItsOrderAcrossReconnects() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);
-                var toA = new CuttingProxy(a.port())) {
+                var toA = FaultProxy.to(a.port())) {
             a.transport.addPeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(toA.url()));
             a.reach(b);
-            Await.until("A writes streams to B", () -> toA.accepted.get() >= 2);
+            await("A writes streams to B", () -> toA.accepted() >= 2);
             b.forget();
             var appends = appends(a, b, 3_000);
             for (int at = 0; at < appends.size(); at += 100) {
@@ -281,24 +283,23 @@ final class NettyTransportTest {
     void reconnectsToAPeerThatSendsNothing() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);
-                var toA = new CuttingProxy(a.port())) {
+                var toA = FaultProxy.to(a.port())) {
             a.transport.addPeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(toA.url()));
             a.reach(b);
-            Await.until(
+            await(
                     "both streams are up",
                     () -> b.transport.activeSinceNanos(a.id).isPresent());
-            int before = toA.accepted.get();
+            int before = toA.accepted();
             toA.stall();
             try {
-                Await.until(
-                        "B gives up", () -> b.transport.activeSinceNanos(a.id).isEmpty());
+                await("B gives up", () -> b.transport.activeSinceNanos(a.id).isEmpty());
             } finally {
-                toA.letGo();
+                toA.heal();
             }
             // B may be back earlier, by a connection that A has opened.
-            Await.until("B has connected again", () -> before < toA.accepted.get());
-            Await.until("B is back", () -> b.transport.activeSinceNanos(a.id).isPresent());
+            await("B has connected again", () -> before < toA.accepted());
+            await("B is back", () -> b.transport.activeSinceNanos(a.id).isPresent());
             a.reach(b);
         }
     }
@@ -322,14 +323,14 @@ final class NettyTransportTest {
             // The POST stays without a response while the streams come up.
             a.transport.updatePeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(a.url()));
-            Await.until("both read a stream", () -> Stream.of(ofA, ofB).allMatch(metrics -> metrics.page(null)
+            await("both read a stream", () -> Stream.of(ofA, ofB).allMatch(metrics -> metrics.page(null)
                     .body()
                     .toStringUtf8()
                     .contains("etcd_network_peer_received_bytes_total{")));
             var since = a.transport.activeSinceNanos(b.id);
 
             connection.close();
-            Await.until("the request has failed", () -> a.failures.contains(SendFailure.NOT_REACHED));
+            await("the request has failed", () -> a.failures.contains(SendFailure.NOT_REACHED));
 
             assertThat(a.transport.activeSinceNanos(b.id)).isPresent().isEqualTo(since);
         }
@@ -340,16 +341,16 @@ final class NettyTransportTest {
     void idleStreamsStayUp() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);
-                var toA = new CuttingProxy(a.port())) {
+                var toA = FaultProxy.to(a.port())) {
             a.transport.addPeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(toA.url()));
             a.reach(b);
-            Await.until(
+            await(
                     "both streams are up",
                     () -> b.transport.activeSinceNanos(a.id).isPresent());
             var since = b.transport.activeSinceNanos(a.id);
             long begun = System.nanoTime();
-            Await.until("two timeouts are over", () -> System.nanoTime() - begun > 2 * Node.TIMEOUT.toNanos());
+            await("two timeouts are over", () -> System.nanoTime() - begun > 2 * Node.TIMEOUT.toNanos());
             assertThat(b.transport.activeSinceNanos(a.id)).isEqualTo(since);
         }
     }
@@ -359,7 +360,7 @@ final class NettyTransportTest {
         try (var a = Node.patient(0xa, directory);
                 var b = Node.patient(0xb, directory);
                 var c = Node.patient(0xc, directory);
-                var toA = new CuttingProxy(a.port())) {
+                var toA = FaultProxy.to(a.port())) {
             // A cannot connect to the others, so it reaches them only through the streams that they open.
             a.transport.addPeer(b.id, List.of(NOBODY));
             a.transport.addPeer(c.id, List.of(NOBODY));
@@ -382,16 +383,16 @@ final class NettyTransportTest {
                     int last = sent++;
                     assertThat(last).as("messages without an end to the queue").isLessThan(3_000);
                     // B's own queue must not be what is tested here.
-                    Await.until("B follows", () -> last - 100 < b.received.get() - from);
+                    await("B follows", () -> last - 100 < b.received.get() - from);
                 }
                 int all = sent;
-                Await.until("B has all", () -> b.received.get() - from >= all);
+                await("B has all", () -> b.received.get() - from >= all);
                 c.forgetful = true;
             } finally {
-                toA.letGo();
+                toA.heal();
             }
             c.received.set(0);
-            Await.until("C gets what was queued", () -> c.received.get() > 400);
+            await("C gets what was queued", () -> c.received.get() > 400);
         }
     }
 
@@ -402,7 +403,7 @@ final class NettyTransportTest {
             b.full = true;
             a.transport.addPeer(b.id, List.of(b.url()));
             a.heartbeat(b, 1);
-            Await.until("it is refused", () -> a.failures.contains(SendFailure.REFUSED));
+            await("it is refused", () -> a.failures.contains(SendFailure.REFUSED));
             assertThat(a.isActive(b)).isFalse();
         }
     }
@@ -414,7 +415,7 @@ final class NettyTransportTest {
             a.transport.addPeer(b.id, List.of(b.url()));
             var appends = appends(a, b, 60);
             a.transport.send(appends);
-            Await.until("all are there", () -> count(b, Message.Append.class) == appends.size());
+            await("all are there", () -> count(b, Message.Append.class) == appends.size());
             assertThat(b.messages).containsExactlyElementsOf(appends);
         }
     }
@@ -423,19 +424,19 @@ final class NettyTransportTest {
     void appendsThatAStreamHasOvertakenAreNotSent() throws IOException {
         try (var a = Node.patient(0xa, directory);
                 var b = Node.patient(0xb, directory);
-                var toA = new CuttingProxy(a.port());
-                var toB = new CuttingProxy(b.port())) {
+                var toA = FaultProxy.to(a.port());
+                var toB = FaultProxy.to(b.port())) {
             var appends = appends(a, b, 100);
             toB.stall();
             try {
                 a.transport.addPeer(b.id, List.of(toB.url()));
                 a.transport.send(appends.subList(0, 98));
-                Await.until("they are queued", () -> a.failures.contains(SendFailure.PIPELINE_FULL));
+                await("they are queued", () -> a.failures.contains(SendFailure.PIPELINE_FULL));
                 b.transport.addPeer(a.id, List.of(toA.url()));
                 sendUntilReceived(a, b, appends.get(98));
-                toA.refuse(true);
+                toA.refuse();
             } finally {
-                toB.letGo();
+                toB.heal();
             }
             sendUntilReceived(a, b, appends.get(99));
             assertThat(b.messages).doesNotContainAnyElementsOf(appends.subList(1, 98));
@@ -443,7 +444,7 @@ final class NettyTransportTest {
     }
 
     private static void sendUntilReceived(Node from, Node to, Message message) {
-        Await.until("it arrives", () -> {
+        await("it arrives", () -> {
             from.transport.send(List.of(message));
             return to.messages.contains(message);
         });
@@ -453,7 +454,7 @@ final class NettyTransportTest {
     void reportsAFullPipeline() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);
-                var toB = new CuttingProxy(b.port())) {
+                var toB = FaultProxy.to(b.port())) {
             toB.stall();
             try {
                 a.transport.addPeer(b.id, List.of(toB.url()));
@@ -462,10 +463,10 @@ final class NettyTransportTest {
                     votes.add(new Message.VoteRequest(b.id, a.id, 2, i, 1, false, false));
                 }
                 a.transport.send(votes);
-                Await.until("what is too much is dropped", () -> a.failures.size() >= 32);
+                await("what is too much is dropped", () -> a.failures.size() >= 32);
                 assertThat(a.failures.stream().limit(32)).containsOnly(SendFailure.PIPELINE_FULL);
             } finally {
-                toB.letGo();
+                toB.heal();
             }
         }
     }
@@ -474,16 +475,16 @@ final class NettyTransportTest {
     void updatedUrlIsUsedForTheNextConnections() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);
-                var old = new CuttingProxy(a.port());
-                var changed = new CuttingProxy(a.port())) {
+                var old = FaultProxy.to(a.port());
+                var changed = FaultProxy.to(a.port())) {
             a.transport.addPeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(old.url()));
             a.reach(b);
-            Await.until("the old way is used", () -> old.accepted.get() >= 2);
-            old.refuse(true);
-            Await.until("B is cut off", () -> b.transport.activeSinceNanos(a.id).isEmpty());
+            await("the old way is used", () -> old.accepted() >= 2);
+            old.refuse();
+            await("B is cut off", () -> b.transport.activeSinceNanos(a.id).isEmpty());
             b.transport.updatePeer(a.id, List.of(changed.url()));
-            Await.until("the new way is used", () -> changed.accepted.get() >= 2);
+            await("the new way is used", () -> changed.accepted() >= 2);
             a.forget();
             b.forget();
             a.reach(b);
@@ -511,7 +512,7 @@ final class NettyTransportTest {
             b.reach(a);
             a.removedIds.add(b.id);
             a.transport.removePeer(b.id);
-            Await.until("B hears that it was removed", () -> {
+            await("B hears that it was removed", () -> {
                 b.heartbeat(a, 1);
                 return b.toldRemoved.get() > 0;
             });
@@ -519,7 +520,7 @@ final class NettyTransportTest {
             a.transport.addRemote(b.id, List.of(b.url()));
             a.forget();
             a.heartbeat(b, 1);
-            Await.until("A knows nobody", () -> a.failures.contains(SendFailure.UNKNOWN_PEER));
+            await("A knows nobody", () -> a.failures.contains(SendFailure.UNKNOWN_PEER));
             assertThat(a.transport.activeSinceNanos(b.id)).isEmpty();
         }
     }

@@ -2,6 +2,7 @@
 package org.kvorum.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.support.Await.await;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -149,7 +150,7 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     /** Sends heartbeats repeatedly until one arrives. */
     void reach(Node to) {
         long mark = -1 >>> 1;
-        Await.until(Long.toHexString(id) + " reaches " + Long.toHexString(to.id), () -> {
+        await(Long.toHexString(id) + " reaches " + Long.toHexString(to.id), () -> {
             heartbeat(to, mark);
             return to.messages.stream()
                     .anyMatch(message -> message instanceof Message.Heartbeat heartbeat

@@ -2,6 +2,7 @@
 package org.kvorum.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.support.Await.await;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -98,7 +99,7 @@ final class PeerPortTest {
         assertAnswer(unknown, 404, "error sender not found\n");
         assertThat(unknown.headers().firstValue("X-Server-Version")).contains("3.7.5");
         node.transport.addPeer(0xb, List.of("http://127.0.0.1:1"));
-        Await.until("it is known", () -> statusOf(wire().with("X-Raft-To", "c"), path) == 412);
+        await("it is known", () -> statusOf(wire().with("X-Raft-To", "c"), path) == 412);
         assertAnswer(wire().with("X-Raft-To", "c").get(path), 412, "to field mismatch\n");
         assertThat(wire().status(path)).isEqualTo(200);
         node.removedIds.add(0xbL);

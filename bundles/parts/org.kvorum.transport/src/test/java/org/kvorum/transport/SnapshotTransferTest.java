@@ -2,6 +2,7 @@
 package org.kvorum.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.support.Await.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.itests.support.FaultProxy;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Snapshot;
@@ -49,7 +51,7 @@ final class SnapshotTransferTest {
                 // the streams do not wait for the snapshot
                 int before = b.received.get();
                 a.heartbeat(b, sent++);
-                Await.until("a heartbeat passes", () -> b.received.get() > before);
+                await("a heartbeat passes", () -> b.received.get() > before);
             }
             assertThat(a.snapshots).containsExactly(true);
             assertThat(database.closed).hasValue(1);
@@ -70,7 +72,7 @@ final class SnapshotTransferTest {
             b.forget();
             var database = new Database(BIG, 3 << 20);
             a.transport.sendSnapshot(snapshot(a, b), database);
-            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            await("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(database.closed).hasValue(1);
         }
@@ -81,12 +83,12 @@ final class SnapshotTransferTest {
     void aTransferThatBreaksSeveralTimesGoesOnWhereItWas() throws IOException {
         try (var a = Node.patient(0xa, directory);
                 var b = Node.patient(0xb, directory);
-                var toB = new CuttingProxy(b.port())) {
+                var toB = FaultProxy.to(b.port())) {
             toB.cutAfter(BIG / 5);
             a.transport.addPeer(b.id, List.of(toB.url()));
             var database = new Database(BIG, BIG);
             a.transport.sendSnapshot(snapshot(a, b), database);
-            Await.until("the outcome is told", () -> !a.snapshots.isEmpty());
+            await("the outcome is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(true);
             assertThat(database.rewound).hasValueGreaterThan(2);
             assertThat(database.closed).hasValue(1);
@@ -100,13 +102,13 @@ final class SnapshotTransferTest {
     void partsOfDifferentDatabasesAreRefused() throws IOException {
         try (var a = Node.patient(0xa, directory);
                 var b = Node.patient(0xb, directory);
-                var toB = new CuttingProxy(b.port())) {
+                var toB = FaultProxy.to(b.port())) {
             toB.cutAfter(BIG / 2);
             a.transport.addPeer(b.id, List.of(toB.url()));
             var database = new Database(BIG, BIG);
             database.fickle = true;
             a.transport.sendSnapshot(snapshot(a, b), database);
-            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            await("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(database.rewound).hasPositiveValue();
             assertNothingKept(b);
@@ -117,12 +119,12 @@ final class SnapshotTransferTest {
     void senderReleasesTheDatabaseIfThePeerStaysAway() throws IOException {
         try (var a = Node.hasty(0xa, directory);
                 var b = Node.patient(0xb, directory);
-                var toB = new CuttingProxy(b.port())) {
-            toB.refuse(true);
+                var toB = FaultProxy.to(b.port())) {
+            toB.refuse();
             a.transport.addPeer(b.id, List.of(toB.url()));
             var database = new Database(BIG, BIG);
             a.transport.sendSnapshot(snapshot(a, b), database);
-            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            await("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(database.closed).hasValue(1);
         }
@@ -139,7 +141,7 @@ final class SnapshotTransferTest {
                     0xb, List.of("http://127.0.0.1:" + peer.getAddress().getPort()));
             var database = new Database(BIG, BIG);
             a.transport.sendSnapshot(new Message.InstallSnapshot(0xb, a.id, 1, Snapshot.EMPTY), database);
-            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            await("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(database.rewound).hasValue(0);
             assertThat(database.closed).hasValue(1);
@@ -155,7 +157,7 @@ final class SnapshotTransferTest {
             b.removedIds.add(a.id);
             a.transport.addPeer(b.id, List.of(b.url()));
             a.transport.sendSnapshot(snapshot(a, b), new Database(3 << 20, 3 << 20));
-            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            await("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(a.toldRemoved.get()).isPositive();
             assertNothingKept(b);
@@ -167,7 +169,7 @@ final class SnapshotTransferTest {
         try (var a = Node.start(0xa, directory)) {
             var database = new Database(1, 1);
             a.transport.sendSnapshot(new Message.InstallSnapshot(0xdead, a.id, 1, Snapshot.EMPTY), database);
-            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            await("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(database.closed).hasValue(1);
         }
@@ -205,7 +207,7 @@ final class SnapshotTransferTest {
             closing.join();
 
             assertThat(slow.closed).hasValue(1);
-            Await.until("the piece is let go", () -> PooledByteBufAllocator.DEFAULT.pinnedDirectMemory() <= pinned);
+            await("the piece is let go", () -> PooledByteBufAllocator.DEFAULT.pinnedDirectMemory() <= pinned);
         }
     }
 
@@ -219,7 +221,7 @@ final class SnapshotTransferTest {
             slow.freeReads.set(1);
             a.transport.sendSnapshot(snapshot(a, b), slow);
             try {
-                Await.until("a part has arrived", () -> {
+                await("a part has arrived", () -> {
                     var progress = b.transport.incomingSnapshot();
                     return 0 < progress.receivedBytes()
                             && progress.receivedBytes() < BIG
@@ -228,7 +230,7 @@ final class SnapshotTransferTest {
             } finally {
                 slow.allowed.countDown();
             }
-            Await.until("the transfer has ended", () -> !a.snapshots.isEmpty());
+            await("the transfer has ended", () -> !a.snapshots.isEmpty());
             assertThat(b.transport.incomingSnapshot()).isEqualTo(StepProgress.NONE);
         }
     }
@@ -254,7 +256,7 @@ final class SnapshotTransferTest {
     }
 
     private static void assertNothingKept(Node node) {
-        Await.until("nothing is left", () -> names(node.snapDirectory).isEmpty());
+        await("nothing is left", () -> names(node.snapDirectory).isEmpty());
         assertThat(node.messages).noneMatch(Message.InstallSnapshot.class::isInstance);
     }
 

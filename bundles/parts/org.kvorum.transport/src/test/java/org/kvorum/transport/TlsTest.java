@@ -3,6 +3,7 @@ package org.kvorum.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.kvorum.itests.support.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +52,7 @@ final class TlsTest {
             Node.connect(a, b);
             a.reach(b);
             b.reach(a);
-            Await.until("streams", () -> a.isActive(b) && b.isActive(a));
+            await("streams", () -> a.isActive(b) && b.isActive(a));
         }
     }
 
@@ -66,7 +67,7 @@ final class TlsTest {
                 a.heartbeat(b, i);
                 b.heartbeat(a, i);
             }
-            Await.until("both have tried", () -> a.failures.size() >= 20 && b.failures.size() >= 20);
+            await("both have tried", () -> a.failures.size() >= 20 && b.failures.size() >= 20);
             assertThat(a.messages).isEmpty();
             assertThat(b.messages).isEmpty();
         }
@@ -79,7 +80,7 @@ final class TlsTest {
                 var b = node(0xb, "b", "127.0.0.1")) {
             Node.connect(a, b);
             a.heartbeat(b, 1);
-            Await.until("A has tried", () -> !a.failures.isEmpty());
+            await("A has tried", () -> !a.failures.isEmpty());
             assertThat(b.messages).isEmpty();
         }
     }
@@ -103,7 +104,7 @@ final class TlsTest {
         try (var a = Node.secured(0xa, directory, settings, metrics)) {
             assertThat(hoursLeft(metrics)).isEqualTo(1);
             authority.issueUntil(Instant.now().plus(Duration.ofHours(9)), "a", "127.0.0.1");
-            Await.until("the new file counts", () -> hoursLeft(metrics) == 8);
+            await("the new file counts", () -> hoursLeft(metrics) == 8);
             assertThat(a.failures).isEmpty();
         }
     }

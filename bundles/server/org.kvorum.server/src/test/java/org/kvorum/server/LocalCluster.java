@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.kvorum.api.auth.Caller;
@@ -28,6 +27,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.server.start.MemberParts;
@@ -38,7 +38,6 @@ import org.kvorum.spi.storage.StorageEngine;
 
 /** A cluster of members with real parts, connected over the loopback interface. */
 public final class LocalCluster implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 120;
 
     private final Path directory;
     private final Map<String, String> settings = new HashMap<>(Map.ofEntries(
@@ -193,10 +192,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until the member's own state has this number of keys. */
     public static void awaitKeys(KvorumMember member, long count) throws Exception {
-        for (int i = 0; i < TIMEOUT_SECONDS * 200 && keys(member) != count; i++) {
-            LockSupport.parkNanos(5_000_000);
-        }
-        assertThat(keys(member)).isEqualTo(count);
+        Await.every(5).until(() -> count + " keys", () -> keys(member), found -> found == count);
     }
 
     public static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -205,27 +201,18 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Promotes a learner as soon as it has caught up. */
     public static MemberChange promote(KvorumMember asked, long id) throws Exception {
-        for (int i = 0; ; i++) {
-            try {
-                return get(asked.cluster().promoteMember(id, Caller.process()));
-            } catch (ExecutionException e) {
-                boolean tooEarly = e.getCause() instanceof RequestException refused
-                        && refused.error() == ErrorCode.LEARNER_NOT_READY;
-                if (!tooEarly || i == TIMEOUT_SECONDS * 50) {
-                    throw e;
-                }
-                LockSupport.parkNanos(20_000_000);
-            }
-        }
+        return Await.every(20)
+                .ignoring(e -> e instanceof ExecutionException
+                        && e.getCause() instanceof RequestException refused
+                        && refused.error() == ErrorCode.LEARNER_NOT_READY)
+                .until(
+                        () -> "the promotion",
+                        () -> get(asked.cluster().promoteMember(id, Caller.process())),
+                        change -> true);
     }
 
     public static void await(BooleanSupplier condition) {
-        boolean fulfilled = condition.getAsBoolean();
-        for (int i = 0; i < TIMEOUT_SECONDS * 200 && !fulfilled; i++) {
-            LockSupport.parkNanos(5_000_000);
-            fulfilled = condition.getAsBoolean();
-        }
-        assertThat(fulfilled).isTrue();
+        Await.await(condition::getAsBoolean);
     }
 
     /** Returns the settings of a member of a {@code new} or {@code existing} cluster. */

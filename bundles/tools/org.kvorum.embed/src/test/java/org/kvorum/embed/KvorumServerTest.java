@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
 
 class KvorumServerTest {
     @TempDir
@@ -81,19 +82,14 @@ class KvorumServerTest {
             Gateway.of(server).put("a", "b");
             assertThat(threads()).hasSizeGreaterThan(before.size());
         }
-        for (int round = 0; round < 6_000 && !before.containsAll(threads()); round++) {
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
-        assertThat(threads()).isSubsetOf(before);
+        Await.every(20).untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
     }
 
     @Test
     void closeWaitsForAnotherThreadThatAlreadyClosesTheServer() throws Exception {
         var server = KvorumServer.start(KvorumConfig.in(directory));
         var other = CompletableFuture.runAsync(server::close);
-        while (serves(server)) {
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
+        Await.every(1).until(() -> !serves(server));
         server.close();
         KvorumServer.start(server.config()).close();
         other.get();
@@ -112,10 +108,7 @@ class KvorumServerTest {
         var before = threads();
         var server = KvorumServer.launch(KvorumConfig.in(directory));
         server.ready().thenAccept(KvorumServer::close).get(1, TimeUnit.MINUTES);
-        for (int round = 0; round < 6_000 && !before.containsAll(threads()); round++) {
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
-        assertThat(threads()).isSubsetOf(before);
+        Await.every(20).untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
     }
 
     private static Set<Thread> threads() {

@@ -9,9 +9,9 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Await;
 
 /** If a server cannot start, the exception has the text of the log, and a start with corrected settings works. */
 class RefusalTest {
@@ -143,10 +143,7 @@ class RefusalTest {
                 .isInstanceOf(KvorumServerException.class)
                 .hasMessageContainingAll(words);
         // a thread may need some time to end
-        for (int round = 0; round < 6_000 && loops() > 1; round++) {
-            LockSupport.parkNanos(20_000_000);
-        }
-        assertThat(loops()).isLessThanOrEqualTo(1);
+        Await.every(20).untilAsserted(() -> assertThat(loops()).isLessThanOrEqualTo(1));
     }
 
     private static long loops() {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.itests.support.Await;
 
 /** A member in an application repairs itself without a call to its owner. */
 final class SelfRepairTest {
@@ -40,9 +41,8 @@ final class SelfRepairTest {
                     .collect(Collectors.joining(","));
             wrong = KvorumServer.start(wrong.config().flag("unsafe-skip-entries", skipped));
 
-            while (!isRebuilt(wrong)) {
-                Thread.sleep(50);
-            }
+            var restarted = wrong;
+            Await.every(50).until(() -> isRebuilt(restarted));
 
             assertThat(Gateway.of(wrong).range("balance")).contains(Gateway.encoded("100"));
             assertThat(wrong.memberId()).isEqualTo(id);

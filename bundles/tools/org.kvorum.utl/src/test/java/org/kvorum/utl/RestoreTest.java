@@ -20,6 +20,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.embed.KvorumServer;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Internals;
 
 class RestoreTest {
@@ -43,9 +44,8 @@ class RestoreTest {
     }
 
     private void awaitListed(String text) throws InterruptedException {
-        while (!Outcome.of("backup", "list", target()).output().contains(text)) {
-            Thread.sleep(20);
-        }
+        Await.every(20)
+                .until(() -> Outcome.of("backup", "list", target()).output().contains(text));
     }
 
     @Test

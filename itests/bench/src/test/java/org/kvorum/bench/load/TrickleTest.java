@@ -2,12 +2,12 @@
 package org.kvorum.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.support.Await.await;
 
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bench.FakeEtcd;
 import org.kvorum.bench.h2.Method;
@@ -67,11 +67,5 @@ class TrickleTest {
         assertThat(Trickle.longestGapNanos(successes, 5, 40)).isEqualTo(20);
         assertThat(Trickle.longestGapNanos(List.of(1L, 4L, 30L), 5, 31)).isEqualTo(26);
         assertThat(Trickle.longestGapNanos(List.of(), 5, 31)).isEqualTo(26);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            Thread.onSpinWait();
-        }
     }
 }

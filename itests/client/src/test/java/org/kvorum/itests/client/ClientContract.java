@@ -51,6 +51,7 @@ import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.itests.support.Await;
 
 /** What every {@link Client} does. All tests share one server, and each has its own prefix. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -99,9 +100,7 @@ abstract class ClientContract {
     }
 
     static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
+        Await.every(20).until(condition::getAsBoolean);
     }
 
     long count(String prefix) {

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Program;
 
 /** A cluster of one member: Kvorum in this process, or real etcd. */
@@ -27,7 +27,7 @@ final class Server implements AutoCloseable {
     private final String url;
     private final Map<String, String> flags = new TreeMap<>();
     private @Nullable KvorumServer embedded;
-    private @Nullable Process process;
+    private @Nullable MemberProcess process;
 
     /**
      * Starts a member.
@@ -114,16 +114,9 @@ final class Server implements AutoCloseable {
         var words = new ArrayList<>(List.of(Program.ETCD.path().toString(), "--data-dir=" + directory.resolve("data")));
         flags.forEach((name, value) -> words.add("--" + name + "=" + value));
         try {
-            var log = Files.createTempFile(Files.createDirectories(directory), "etcd", ".log");
-            var started = new ProcessBuilder(words)
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            process = started;
-            while (!Files.readString(log).contains("serving client traffic")) {
-                assertThat(started.isAlive()).as(Files.readString(log)).isTrue();
-                LockSupport.parkNanos(20_000_000);
-            }
+            process = new MemberProcess(Files.createTempDirectory(Files.createDirectories(directory), "etcd"));
+            process.spawn(new ProcessBuilder(words));
+            process.awaitLine("serving client traffic");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -147,7 +140,7 @@ final class Server implements AutoCloseable {
             embedded.kill();
         }
         if (process != null) {
-            process.destroyForcibly().onExit().join();
+            process.close();
         }
     }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Get;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Relay;
 
 /**
@@ -141,16 +142,9 @@ final class SoakTest {
 
     private static Usage settle(Server server, List<Relay> relays, Process client, Predicate<Usage> expected)
             throws IOException, InterruptedException {
-        long end = System.nanoTime() + SETTLING_MAX.toNanos();
-        var usage = usage(server, relays, client);
-        while (!expected.test(usage)) {
-            assertThat(System.nanoTime() - end)
-                    .as("the client still has %s", usage)
-                    .isNegative();
-            Thread.sleep(500);
-            usage = usage(server, relays, client);
-        }
-        return usage;
+        return Await.every(500)
+                .atMost(SETTLING_MAX)
+                .until(() -> "the client releases its resources", () -> usage(server, relays, client), expected);
     }
 
     private static Usage usage(Server server, List<Relay> relays, Process client)
@@ -172,13 +166,13 @@ final class SoakTest {
     private static String request(Process client, String line) throws IOException, InterruptedException {
         client.outputWriter().write(line + "\n");
         client.outputWriter().flush();
-        long end = System.nanoTime() + SETTLING_MAX.toNanos();
-        while (!client.inputReader().ready()) {
-            assertThat(client.isAlive() && System.nanoTime() - end < 0)
+        Await.every(20).atMost(SETTLING_MAX).until(line, () -> {
+            boolean ready = client.inputReader().ready();
+            assertThat(ready || client.isAlive())
                     .as("the client responds to %s", line)
                     .isTrue();
-            Thread.sleep(20);
-        }
+            return ready;
+        });
         return client.inputReader().readLine();
     }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.Network;
 
@@ -130,14 +131,9 @@ final class KarafCluster implements AutoCloseable {
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.call()) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("timed out waiting until " + what + "; the logs are in " + directory + "\n"
-                        + String.join("\n", events()));
-            }
-            Thread.sleep(50);
-        }
+        Await.every(50)
+                .atMost(TIMEOUT)
+                .until(() -> what + "; the logs are in " + directory + "\n" + String.join("\n", events()), condition);
     }
 
     /** Returns the containers that are running. The script has detached them from this process. */

@@ -9,20 +9,17 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 
 /** A single member of a distribution, used over JSON. Ends with the virtual machine that started it. */
 final class Member implements AutoCloseable {
-    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
-    private static final String READY = "ready to serve client requests";
-
     private final HttpClient client = HttpClient.newHttpClient();
-    private final Path log;
-    private final Process process;
+    private final MemberProcess process;
     private final String clientUrl;
 
     /** Starts the program of the distribution, with its data and log in the directory. */
@@ -36,7 +33,7 @@ final class Member implements AutoCloseable {
 
     /** Starts a program. Its environment gives it free ports, and a directory for its data. */
     Member(Path directory, ProcessBuilder program) throws IOException {
-        log = Files.createTempFile(directory, "log", ".txt");
+        process = new MemberProcess(Files.createTempDirectory(directory, "log"));
         var ports = FreePorts.of(2);
         clientUrl = "http://127.0.0.1:" + ports[0];
         var peerUrl = "http://127.0.0.1:" + ports[1];
@@ -50,36 +47,30 @@ final class Member implements AutoCloseable {
         environment.put("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerUrl);
         environment.put("ETCD_INITIAL_CLUSTER", "default=" + peerUrl);
         environment.put("KVORUM_ARCHIVE", "no");
-        process = program.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        process.spawn(program);
     }
 
     String clientUrl() {
         return clientUrl;
     }
 
-    Member awaitReady() throws IOException, InterruptedException {
-        return awaitLine(READY);
+    Member awaitReady() {
+        process.awaitReady();
+        return this;
     }
 
     /** Waits for a line of the log that contains the text. */
-    Member awaitLine(String text) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (log().stream().noneMatch(line -> line.contains(text))) {
-            if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new AssertionError("no line with \"" + text + "\":\n" + String.join("\n", log()));
-            }
-            Thread.sleep(20);
-        }
+    Member awaitLine(String text) {
+        process.awaitLine(text);
         return this;
     }
 
     void awaitExit() throws InterruptedException {
-        process.waitFor();
+        process.awaitEnd(Duration.ofMinutes(5));
     }
 
-    List<String> log() throws IOException {
-        return Files.readAllLines(log);
+    List<String> log() {
+        return process.log();
     }
 
     void put(String key, String value) throws IOException, InterruptedException {
@@ -98,12 +89,7 @@ final class Member implements AutoCloseable {
     /** Kills the process, like kill -9. */
     @Override
     public void close() {
-        process.destroyForcibly();
-        try {
-            process.waitFor();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        process.close();
     }
 
     private String ask(String path, String body) throws IOException, InterruptedException {

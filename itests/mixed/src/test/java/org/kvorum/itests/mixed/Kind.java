@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.mixed;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Program;
 
 /** The server program of a member. */
@@ -58,26 +58,11 @@ enum Kind {
 
     /** Returns the server. */
     Path program() {
-        return this == KVORUM ? kvorum() : tool("etcd");
+        return this == KVORUM ? MemberProcess.program() : tool("etcd");
     }
 
     /** Returns a program of this release of etcd: {@code etcd}, {@code etcdctl} or {@code etcdutl}. */
     Path tool(String name) {
         return (this == OLDER_ETCD ? Program.OLDER_ETCD : Program.ETCD).path(name);
-    }
-
-    private static Path kvorum() {
-        var told = System.getProperty("kvorum.program");
-        if (told != null) {
-            return Path.of(told);
-        }
-        var top = Path.of("").toAbsolutePath();
-        while (!Files.isExecutable(top.resolve("kvorum"))) {
-            top = top.getParent();
-            if (top == null) {
-                throw new IllegalStateException("no script named kvorum above the working directory");
-            }
-        }
-        return top.resolve("kvorum");
     }
 }

@@ -10,9 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShortLived;
 
 /**
@@ -33,7 +34,7 @@ final class MixedMember implements AutoCloseable {
     private final Admin admin;
     private List<String> flags = List.of();
     private int starts;
-    private volatile @Nullable Process process;
+    private final MemberProcess process;
     private volatile boolean ready;
     private @Nullable Client client;
 
@@ -45,6 +46,7 @@ final class MixedMember implements AutoCloseable {
         this.clientUrl = "http://127.0.0.1:" + ports[0];
         this.peerUrl = peerScheme + "://127.0.0.1:" + ports[1];
         this.admin = new Admin(clientUrl);
+        this.process = new MemberProcess(directory);
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
@@ -113,56 +115,20 @@ final class MixedMember implements AutoCloseable {
 
     /** Starts the process with the flags of its last start, without waiting. */
     void spawn() {
-        if (isAlive()) {
-            throw new IllegalStateException(name + " runs already");
-        }
         var command = new ArrayList<String>();
         command.add(kind.program().toString());
         command.addAll(flags);
-        var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+        var builder = new ProcessBuilder(command).directory(directory.toFile());
         builder.environment().putAll(SHORT_LIVED);
         starts++;
-        builder.redirectOutput(logFile().toFile());
-        try {
-            var started = builder.start();
-            process = started;
-            var reaper = new Thread(started::destroyForcibly);
-            Runtime.getRuntime().addShutdownHook(reaper);
-            var unused = started.onExit().thenRun(() -> forget(reaper));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void forget(Thread reaper) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(reaper);
-        } catch (IllegalStateException ending) {
-            // the shutdown hook is running already
-        }
+        process.spawn(builder);
     }
 
     /** Waits until the member serves clients. */
     void awaitReady() {
-        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-        while (true) {
-            if (!isAlive()) {
-                throw new AssertionError(name + " has ended:\n" + log());
-            }
-            try {
-                admin.status();
-                ready = true;
-                return;
-            } catch (IOException notYet) {
-                if (deadline < System.nanoTime()) {
-                    throw new AssertionError(name + " does not serve:\n" + log(), notYet);
-                }
-                Waiting.pause(Duration.ofMillis(50));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted", e);
-            }
-        }
+        var polling = Await.every(50).atMost(START_TIMEOUT).ignoring(IOException.class::isInstance);
+        process.await(polling, "status of " + name, () -> isAlive() && admin.status() != null);
+        ready = true;
     }
 
     /** Starts the process with the flags of its last start, and waits until it serves clients. */
@@ -182,8 +148,7 @@ final class MixedMember implements AutoCloseable {
     }
 
     boolean isAlive() {
-        var started = process;
-        return started != null && started.isAlive();
+        return process.isAlive();
     }
 
     /** Returns whether the process is running and has served clients. */
@@ -194,53 +159,35 @@ final class MixedMember implements AutoCloseable {
     /** Kills the process, like kill -9. */
     void kill() throws InterruptedException {
         ready = false;
-        running().destroyForcibly().waitFor();
+        process.kill();
     }
 
     /** Asks the process to end. */
     void terminate() throws InterruptedException {
         ready = false;
-        running().destroy();
-        awaitEnd();
+        process.terminate();
     }
 
     /** Waits until the process has ended, and returns its exit status. */
     int awaitEnd() throws InterruptedException {
-        if (!running().waitFor(2, TimeUnit.MINUTES)) {
-            throw new AssertionError(name + " still runs:\n" + log());
-        }
-        return running().exitValue();
+        return process.awaitEnd(Duration.ofMinutes(2));
     }
 
     /** Returns the process' output since its last start. */
     List<String> lines() {
-        try {
-            return Files.readAllLines(logFile());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return process.log();
     }
 
     /** Returns the last lines of the process' output since its last start. */
     String log() {
-        try {
-            var lines = Files.readAllLines(logFile());
-            return logFile() + ":\n"
-                    + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        var lines = lines();
+        return process.logFile() + ":\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
     }
 
     /** Returns how many lines of the output since the last start contain the text. */
     long logged(String text) throws IOException {
-        return Files.readAllLines(logFile()).stream()
-                .filter(line -> line.contains(text))
-                .count();
-    }
-
-    private Path logFile() {
-        return directory.resolve("log." + starts);
+        return lines().stream().filter(line -> line.contains(text)).count();
     }
 
     /** Kills the process if it is still running. */
@@ -253,18 +200,7 @@ final class MixedMember implements AutoCloseable {
                 client = null;
             }
         }
-        var started = process;
-        if (started != null) {
-            started.destroyForcibly();
-        }
-    }
-
-    private Process running() {
-        var started = process;
-        if (started == null) {
-            throw new IllegalStateException(name + " was not started");
-        }
-        return started;
+        process.close();
     }
 
     @Override

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.itests.support.FaultProxy;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.simulator.Operator;
 
@@ -45,7 +49,7 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
         final int port = FreePorts.of(1)[0];
 
         @Nullable
-        PeerRelay relay;
+        FaultProxy relay;
 
         volatile boolean linked;
 
@@ -130,20 +134,19 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
     private void connect(Host host) {
         var node = node(host);
         node.linked = !host.cut && !(host.late && node.up.compareTo(LINK_DELAY) < 0);
-        setRelay(node, holding || (relayed && node.linked && PeerRelay.isOpen(node.port)));
+        setRelay(node, holding || (relayed && node.linked && isOpen(node.port)));
     }
 
     private void setRelay(Node node, boolean open) {
         try {
             if (open && node.relay == null) {
-                node.relay = new PeerRelay(
-                        URI.create(node.member.peerUrl()).getPort(),
-                        node.port,
-                        head -> node.linked
-                                && nodes.stream()
-                                        .allMatch(from -> from.linked || !head.contains(from.member.peerUrl())));
+                int target = node.port;
+                node.relay = new FaultProxy(
+                        FaultProxy.loopback(URI.create(node.member.peerUrl()).getPort()),
+                        0,
+                        connection -> connection.start(() -> forward(connection, node, target)));
             } else if (!open && node.relay != null) {
-                node.relay.close();
+                node.relay.unlisten();
                 node.relay = null;
             }
         } catch (IOException e) {
@@ -151,11 +154,42 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
         }
     }
 
+    /** Like the proxy of etcd's tests, it holds a connection while the member is down. */
+    private void forward(FaultProxy.Connection connection, Node node, int port)
+            throws IOException, InterruptedException {
+        var first = new byte[4096];
+        int count = Math.max(0, connection.client.getInputStream().read(first));
+        var head = new String(first, 0, count, StandardCharsets.ISO_8859_1);
+        FaultProxy.Filter filter = (piece, length) -> {
+            if (!node.linked || nodes.stream().anyMatch(from -> !from.linked && head.contains(from.member.peerUrl()))) {
+                throw new IOException("connection lost");
+            }
+        };
+        while (connection.isProxyListening() && !isOpen(port)) {
+            Thread.sleep(100);
+        }
+        if (!connection.isProxyListening()) {
+            throw new IOException("connection lost");
+        }
+        filter.pass(first, count);
+        connection.connect(FaultProxy.loopback(port));
+        connection.server.getOutputStream().write(first, 0, count);
+        connection.forward(filter);
+    }
+
+    private static boolean isOpen(int port) {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
     private void tick() {
         Waiting.pause(TICK);
         for (var host : hosts) {
             var node = node(host);
-            node.starting = node.starting && node.member.isAlive() && !PeerRelay.isOpen(listenPort(host));
+            node.starting = node.starting && node.member.isAlive() && !isOpen(listenPort(host));
             if (!node.starting) {
                 node.up = node.up.plus(TICK);
             }

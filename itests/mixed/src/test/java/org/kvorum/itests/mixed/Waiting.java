@@ -6,7 +6,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import org.kvorum.itests.support.Await;
+import org.kvorum.itests.support.MemberProcess;
 
 /** Waits in real time. */
 final class Waiting {
@@ -16,25 +17,10 @@ final class Waiting {
 
     /** Repeats the call until its result is right; ignores failures until then. */
     static <T> T until(String what, Callable<T> query, Predicate<T> right) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        @Nullable T response = null;
-        @Nullable Exception failure = null;
-        while (System.nanoTime() < deadline) {
-            try {
-                response = query.call();
-                failure = null;
-                if (right.test(response)) {
-                    return response;
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted", e);
-            } catch (Exception e) {
-                failure = e;
-            }
-            pause(Duration.ofMillis(50));
-        }
-        throw new AssertionError("timeout while waiting until " + what + "; last answer: " + response, failure);
+        return Await.every(50)
+                .atMost(TIMEOUT)
+                .ignoring(Exception.class::isInstance)
+                .until(() -> what, query, right);
     }
 
     static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -42,11 +28,6 @@ final class Waiting {
     }
 
     static void pause(Duration duration) {
-        try {
-            Thread.sleep(duration.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
+        MemberProcess.pause(duration);
     }
 }

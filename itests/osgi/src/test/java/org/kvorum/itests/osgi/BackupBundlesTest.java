@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.guide.PlainTarget;
+import org.kvorum.itests.support.Await;
 import org.osgi.framework.Bundle;
 
 /** The bundles of a backup come and go. */
@@ -82,8 +83,6 @@ class BackupBundlesTest {
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            Thread.sleep(50);
-        }
+        Await.every(50).until(condition);
     }
 }

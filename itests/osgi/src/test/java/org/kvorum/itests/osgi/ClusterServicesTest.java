@@ -14,7 +14,6 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.singleton.NightlyJob;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
@@ -143,11 +143,7 @@ final class ClusterServicesTest {
     }
 
     private void await(String what, Callable<Boolean> condition) throws Exception {
-        var deadline = Instant.now().plus(KvorumFramework.TIMEOUT);
-        while (!condition.call()) {
-            assertThat(Instant.now()).as(() -> what + "\n" + log()).isBefore(deadline);
-            Thread.sleep(20);
-        }
+        Await.every(20).atMost(KvorumFramework.TIMEOUT).until(() -> what + "\n" + log(), condition);
     }
 
     /** A framework may write to the file of one that has started later. */

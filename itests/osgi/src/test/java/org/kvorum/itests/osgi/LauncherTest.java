@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.singleton.Journal;
+import org.kvorum.itests.support.Await;
 
 /** The program as users start it: with all bundles on one class path, or with a class loader for each. */
 class LauncherTest {
@@ -135,26 +135,21 @@ class LauncherTest {
     }
 
     private static List<String> awaitLines(Path file) throws Exception {
-        var deadline = Instant.now().plus(KvorumFramework.TIMEOUT);
-        while (file.toFile().length() == 0 && Instant.now().isBefore(deadline)) {
-            Thread.sleep(20);
-        }
+        Await.every(20)
+                .atMost(KvorumFramework.TIMEOUT)
+                .until("lines in " + file, () -> file.toFile().length() > 0);
         return Files.readAllLines(file);
     }
 
     /** Repeats the call until the response ends with this text, because calls may fail while the endpoint restarts. */
-    private static String describedAs(RawCalls calls, String ending) throws InterruptedException {
-        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
-        var last = "";
-        while (System.nanoTime() < end && !last.endsWith(ending)) {
-            try {
-                last = calls.call("test.Updater/Describe", ENDPOINT);
-            } catch (io.grpc.StatusRuntimeException e) {
-                last = e.toString();
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
-        return last;
+    private static String describedAs(RawCalls calls, String ending) {
+        return Await.every(50)
+                .atMost(KvorumFramework.TIMEOUT)
+                .ignoring(io.grpc.StatusRuntimeException.class::isInstance)
+                .until(
+                        () -> ending,
+                        () -> calls.call("test.Updater/Describe", ENDPOINT),
+                        last -> last.endsWith(ending));
     }
 
     /** Returns a copy of the distribution with one more bundle. */

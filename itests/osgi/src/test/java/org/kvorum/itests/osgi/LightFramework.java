@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.felix.framework.FrameworkFactory;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.itests.support.Await;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -173,9 +174,7 @@ final class LightFramework {
         for (int scan = 0; scan < 2; scan++) {
             var mark = "mark=" + System.nanoTime();
             write("mark", mark);
-            while (configurations("(" + mark + ")") == null) {
-                Thread.sleep(20);
-            }
+            Await.every(20).until(() -> configurations("(" + mark + ")") != null);
         }
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
 
 /** Runs the commands of docs/extend/osgi.md for Felix, Equinox and bnd, with free ports. */
 @Tag("full")
@@ -59,13 +59,12 @@ class PlainFrameworksTest {
         builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
         var framework = builder.start();
         try {
-            var deadline = Instant.now().plus(KvorumFramework.TIMEOUT);
-            while (!Files.readString(log).contains("serving client traffic")) {
-                assertThat(framework.isAlive() && Instant.now().isBefore(deadline))
-                        .as("the member starts; its log output: %s", Files.readString(log))
+            Await.every(50).atMost(KvorumFramework.TIMEOUT).until(() -> Files.readString(log), () -> {
+                assertThat(framework.isAlive())
+                        .as("the member runs; its log output: %s", Files.readString(log))
                         .isTrue();
-                Thread.sleep(50);
-            }
+                return Files.readString(log).contains("serving client traffic");
+            });
             var client = new JsonClient(seat.clientUrl());
             assertThat(client.put("greeting", "hello")).contains("\"revision\":\"2\"");
             assertThat(client.range("greeting")).contains(JsonClient.base64("hello"));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.ShellClient;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
@@ -431,10 +432,6 @@ class PlatformTest {
 
     /** Repeats the check, because the framework has no events for most effects of a configuration. */
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(end);
-            Thread.sleep(PAUSE_MILLIS);
-        }
+        Await.every(PAUSE_MILLIS).atMost(KvorumFramework.TIMEOUT).until(what, condition);
     }
 }

@@ -8,7 +8,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Dictionary;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.configured.Consumers;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Relay;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
@@ -361,13 +361,9 @@ final class SharedConfigurationTest {
     }
 
     private void await(String what, Callable<Boolean> condition) throws Exception {
-        var deadline = Instant.now().plus(KvorumFramework.TIMEOUT);
-        while (!condition.call()) {
-            assertThat(Instant.now())
-                    .as("%s; received: %s; problems: %s", what, received, problems())
-                    .isBefore(deadline);
-            Thread.sleep(20);
-        }
+        Await.every(20)
+                .atMost(KvorumFramework.TIMEOUT)
+                .until(() -> what + "; received: " + received + "; problems: " + problems(), condition);
     }
 
     private boolean isCurrent() throws Exception {

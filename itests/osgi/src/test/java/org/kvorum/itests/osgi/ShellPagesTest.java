@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
 import org.kvorum.itests.osgi.brought.logging.TalkativeComponent;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.ShellClient;
@@ -267,11 +268,8 @@ class ShellPagesTest {
 
     /** The shell may show a change before it is logged. */
     private void awaitLog(String... texts) throws Exception {
-        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
-        while (!Stream.of(texts).allMatch(log()::contains) && System.nanoTime() - end < 0) {
-            Thread.sleep(20);
-        }
-        assertThat(log()).contains(texts);
+        Await.every(20).atMost(KvorumFramework.TIMEOUT).untilAsserted(() -> assertThat(log())
+                .contains(texts));
     }
 
     private String runToEnd(String command, String input) throws Exception {

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * Kills the member at random times while clients write. After each restart, every acknowledged write exists completely,
@@ -201,13 +203,7 @@ class CrashTest {
 
     /** Waits for the first acknowledged write: a member that is killed before has nothing to lose. */
     private void awaitAcknowledgement(long after) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-        while (highestRevision.get() <= after) {
-            if (deadline < System.nanoTime()) {
-                throw new AssertionError("no write was acknowledged within 3 minutes");
-            }
-            KvorumProcess.pause(Duration.ofMillis(1));
-        }
+        Await.every(1).until("a write is acknowledged", () -> highestRevision.get() > after);
     }
 
     private final class Writer implements Runnable {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
@@ -161,10 +162,12 @@ class ExitTest {
         builder.environment().putAll(variables);
         var started = builder.start();
         parent = started;
-        for (boolean alive = true; !log().contains(awaited); alive = started.isAlive()) {
-            assertThat(alive).as(log()).isTrue();
-            MemberProcess.pause(Duration.ofMillis(10));
-        }
+        Await.every(10).until(this::log, () -> {
+            boolean alive = started.isAlive();
+            boolean logged = log().contains(awaited);
+            assertThat(logged || alive).as(log()).isTrue();
+            return logged;
+        });
     }
 
     private ProcessHandle child() {

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 
 /** Limits and signals from shells, supervisors and log rotation. */
 @Tag("full")
@@ -123,10 +125,9 @@ class HostileEnvironmentTest {
         var file = Files.createFile(directory.resolve("no-directory"));
         startAfter("export KVORUM_JAVA_OPTS='-Dkvorum.isolated=" + isolated + " -Djava.io.tmpdir=" + file + "'");
 
-        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (statusOf("/console/") != 200 && System.nanoTime() < deadline) {
-            KvorumProcess.pause(Duration.ofMillis(200));
-        }
+        Await.every(200)
+                .atMost(Duration.ofMinutes(1))
+                .until("the console responds", () -> statusOf("/console/") == 200);
 
         assertThat(statusOf("/console/")).isEqualTo(200);
         assertThat(member.log()).noneMatch(line -> line.contains("could not") || line.contains("failed to"));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.tls.TestCertificates;
 
 /** Checks the table of key exchanges in docs/operate/security.md, by the first messages of TLS 1.3 handshakes. */

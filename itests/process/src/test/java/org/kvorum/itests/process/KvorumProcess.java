@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 
 /** A cluster of one member with the flags of a unit file. Its ports stay the same after a restart. */
 final class KvorumProcess implements AutoCloseable {

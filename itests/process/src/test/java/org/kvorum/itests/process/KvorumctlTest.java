@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
@@ -44,15 +46,12 @@ class KvorumctlTest {
     /** A command that is still running. */
     private record Running(Process process, Path output) {
         String awaitLine(String pattern) throws IOException {
-            long timeout = TIMEOUT.toMillis() / 50;
-            for (long i = 0; i < timeout; i++) {
-                Matcher found = Pattern.compile(pattern).matcher(Files.readString(output));
-                if (found.find()) {
-                    return found.group();
-                }
-                KvorumProcess.pause(Duration.ofMillis(50));
-            }
-            throw new AssertionError("no " + pattern + " in " + Files.readString(output));
+            return Await.every(50)
+                    .until(
+                            () -> pattern + " in " + Files.readString(output),
+                            () -> Pattern.compile(pattern).matcher(Files.readString(output)),
+                            Matcher::find)
+                    .group();
         }
 
         /**

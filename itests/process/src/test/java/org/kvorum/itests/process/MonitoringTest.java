@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
@@ -102,12 +103,12 @@ final class MonitoringTest {
                     .redirectOutput(directory.resolve("prometheus.log").toFile())
                     .start();
             try {
-                while (!isReady() || query("process_resident_memory_bytes").size() < 3) {
+                Await.every(200).until(() -> {
                     assertThat(process.isAlive())
                             .as(Files.readString(directory.resolve("prometheus.log")))
                             .isTrue();
-                    KvorumProcess.pause(Duration.ofMillis(200));
-                }
+                    return isReady() && query("process_resident_memory_bytes").size() >= 3;
+                });
                 repeatUntilShown(url + "/v3/kv/range", "Read latency");
                 assertThat(shown("Write latency")).as("after reads only").isEmpty();
                 repeatUntilShown(url + "/v3/kv/put", "Write latency");

@@ -12,7 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 
 /** The behaviour that supervisors and operators' scripts rely on: output, signals, exit statuses and HTTP endpoints. */
@@ -93,10 +93,10 @@ class ProcessContractTest {
                     .redirectErrorStream(true)
                     .start();
             try {
-                while (!Files.readString(log).contains("prox")) {
+                Await.every(50).until(() -> {
                     assertThat(proxy.isAlive()).isTrue();
-                    KvorumProcess.pause(Duration.ofMillis(50));
-                }
+                    return Files.readString(log).contains("prox");
+                });
                 var health = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/health"))
                         .build();
                 assertThat(HttpClient.newHttpClient()
@@ -131,10 +131,10 @@ class ProcessContractTest {
                     .redirectErrorStream(true)
                     .start();
             try {
-                while (!Files.readString(log).contains("have changed\",\"endpoints\":[\"" + url)) {
+                Await.every(50).until(() -> {
                     assertThat(proxy.isAlive()).isTrue();
-                    KvorumProcess.pause(Duration.ofMillis(50));
-                }
+                    return Files.readString(log).contains("have changed\",\"endpoints\":[\"" + url);
+                });
             } finally {
                 proxy.destroyForcibly();
             }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.backup.Utl;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShellClient;
 import org.kvorum.itests.support.ShortLived;
 

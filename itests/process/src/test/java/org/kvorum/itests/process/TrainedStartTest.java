@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
 
 /** Starts members with the ahead-of-time cache that the build of the distribution has trained. */
 @Tag("full")
@@ -42,15 +43,11 @@ class TrainedStartTest {
             assumeTrained(member);
             var hot = hotMethods(member);
             int allowed = (int) (MISSING_PART_MAX * hot.size());
-            long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-            while (missing(hot, compilations).size() > allowed && System.nanoTime() < deadline) {
-                KvorumProcess.pause(Duration.ofMillis(200));
-            }
 
             assertThat(hot).hasSizeGreaterThan(300).anyMatch(method -> method.endsWith("KvService::range"));
-            assertThat(missing(hot, compilations))
+            Await.every(200).atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(missing(hot, compilations))
                     .as("hot methods that were not compiled")
-                    .hasSizeLessThanOrEqualTo(allowed);
+                    .hasSizeLessThanOrEqualTo(allowed));
             assertThat(member.log()).noneMatch(line -> line.contains("failed to preload"));
         }
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.tls.TestCertificates;
 
 /** An empty member, and a peer whose name does not resolve. */

@@ -8,17 +8,18 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 
 /** A process with a single member. */
 final class RunningMember implements AutoCloseable {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     private final String url;
-    private final Process process;
+    private final MemberProcess process;
 
-    private RunningMember(String url, Process process) {
+    private RunningMember(String url, MemberProcess process) {
         this.url = url;
         this.process = process;
     }
@@ -30,30 +31,16 @@ final class RunningMember implements AutoCloseable {
      * @param directory the directory for its files
      */
     static RunningMember start(Path home, Path directory) throws IOException, InterruptedException {
-        var ports = FreePorts.of(2);
-        var client = "http://127.0.0.1:" + ports[0];
-        var peer = "http://127.0.0.1:" + ports[1];
-        var builder = new ProcessBuilder(
-                home.resolve("bin/kvorum").toString(),
-                "--data-dir=" + directory.resolve("data"),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=default=" + peer);
+        var client = "http://127.0.0.1:" + FreePorts.of(1)[0];
+        var builder = new ProcessBuilder(home.resolve("bin/kvorum").toString());
+        builder.command().addAll(MemberProcess.singleMemberFlags(directory, client));
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
         builder.environment().put("KVORUM_CACHE_DIR", directory.resolve("cache").toString());
-        var log = directory.resolve("log");
-        var process =
-                builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        var process = new MemberProcess(directory);
+        process.spawn(builder);
         var member = new RunningMember(client, process);
-        // kill the process even if the start fails or the virtual machine ends
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-        while (!member.ask("/health", "").contains("\"true\"")) {
-            if (process.waitFor(100, TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException("the member has ended; see " + log);
-            }
-        }
+        process.await(
+                Await.every(100), "health", () -> member.ask("/health", "").contains("\"true\""));
         return member;
     }
 
@@ -76,14 +63,12 @@ final class RunningMember implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
         try {
-            if (process.waitFor(10, TimeUnit.SECONDS)) {
-                return;
-            }
+            process.terminate();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            process.close();
         }
-        process.destroyForcibly();
     }
 }

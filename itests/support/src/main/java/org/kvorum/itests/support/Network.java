@@ -1,74 +1,91 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.support;
 
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.kvorum.itests.support.FaultProxy.Connection;
 
 /**
- * The network between members: a TCP proxy for each advertised peer URL, with a link for each direction of each pair. A
- * link is not a connection: bytes from a to b are in a's requests and in the responses to b. Thread-safe.
+ * The network between members: a {@link FaultProxy} for each advertised peer URL, with a link for each direction of
+ * each pair. A link is not a connection: bytes from a to b are in a's requests and in the responses to b. Thread-safe.
  */
 public final class Network implements AutoCloseable {
     /** The name of an unidentified or unknown sender. */
     static final String UNKNOWN = "?";
 
+    private static final int PIECE_BYTES = 128 << 10;
+    private static final int HEADERS_BYTES_MAX = 16 << 10;
+    private static final byte TLS_HANDSHAKE = 0x16;
+
     private record Direction(String from, String to) {}
 
     private final Map<String, String> namesById = new ConcurrentHashMap<>();
     private final Map<Direction, Link> links = new ConcurrentHashMap<>();
-    private final Map<String, ServerSocketChannel> listeners = new ConcurrentHashMap<>();
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<FaultProxy, String> namesByProxy = new ConcurrentHashMap<>();
 
     /** Forwards connections from the advertised address of a member to its actual one. */
     public void listen(String name, InetSocketAddress advertised, InetSocketAddress actual) throws IOException {
-        var listener = ServerSocketChannel.open();
-        listener.bind(advertised, 256);
-        listeners.put(name, listener);
-        var thread = new Thread(() -> accept(listener, name, actual), "network-" + name);
-        thread.setDaemon(true);
-        thread.start();
+        var proxy = new FaultProxy(advertised, 0, connection -> {
+            connection.connect(actual);
+            forward(connection, name);
+        });
+        namesByProxy.put(proxy, name);
     }
 
     /** Removes the member and frees its address. */
     public void unlisten(String name) {
-        var listener = listeners.remove(name);
-        if (listener != null) {
-            try {
-                listener.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        proxies(name).forEach(FaultProxy::unlisten);
+    }
+
+    private Stream<FaultProxy> proxies(String name) {
+        return namesByProxy.keySet().stream().filter(proxy -> name.equals(namesByProxy.get(proxy)));
+    }
+
+    private void forward(Connection connection, String target) {
+        var halfClosed = new AtomicBoolean();
+        for (boolean requests : List.of(true, false)) {
+            var from = requests ? connection.client : connection.server;
+            var to = requests ? connection.server : connection.client;
+            FaultProxy.Filter filter = requests
+                    ? (piece, length) -> pass(source(connection), target)
+                    : (piece, length) -> pass(target, source(connection));
+            connection.start(() -> {
+                var piece = new byte[PIECE_BYTES];
+                if (requests) {
+                    int length = readHeaders(connection, piece);
+                    filter.pass(piece, length);
+                    to.getOutputStream().write(piece, 0, length);
+                }
+                connection.copy(from, to, piece, filter);
+                to.shutdownOutput();
+                if (halfClosed.getAndSet(true)) {
+                    connection.close();
+                }
+            });
         }
     }
 
-    private void accept(ServerSocketChannel listener, String name, InetSocketAddress actual) {
-        while (listener.isOpen()) {
-            SocketChannel dialed;
-            try {
-                dialed = listener.accept();
-            } catch (IOException closed) {
-                return;
+    /** The headers of the first request identify the sender. With TLS, it stays unknown. */
+    private static int readHeaders(Connection connection, byte[] piece) throws IOException {
+        var headers = "";
+        while (!headers.contains("\r\n\r\n") && headers.length() < HEADERS_BYTES_MAX && piece[0] != TLS_HANDSHAKE) {
+            int count =
+                    connection.client.getInputStream().read(piece, headers.length(), piece.length - headers.length());
+            if (count < 0) {
+                throw new EOFException();
             }
-            try {
-                var connection = Connection.open(this, dialed, actual, name);
-                // register the connection before forwarding, so that a following cut closes it too
-                connections.add(connection);
-                connection.begin();
-            } catch (IOException refused) {
-                try {
-                    dialed.close();
-                } catch (IOException closedAlready) {
-                    // the listener is being closed
-                }
-            }
+            headers = new String(piece, 0, headers.length() + count, StandardCharsets.ISO_8859_1);
         }
+        connection.identify(headers);
+        return headers.length();
     }
 
     /** Sets the name of a member id. */
@@ -76,15 +93,12 @@ public final class Network implements AutoCloseable {
         namesById.put(Long.toHexString(id), name);
     }
 
-    String nameOf(String id) {
-        return namesById.getOrDefault(id, UNKNOWN);
+    /** Looked up each time, because the ids of a new cluster are known only when it is running. */
+    private String source(Connection connection) {
+        return namesById.getOrDefault(connection.sender(), UNKNOWN);
     }
 
-    void forget(Connection connection) {
-        connections.remove(connection);
-    }
-
-    void pass(String from, String to) throws IOException, InterruptedException {
+    private void pass(String from, String to) throws IOException, InterruptedException {
         if (from.equals(UNKNOWN) || to.equals(UNKNOWN)) {
             var known = from.equals(UNKNOWN) ? to : from;
             if (isIsolated(known)) {
@@ -144,7 +158,12 @@ public final class Network implements AutoCloseable {
 
     /** Closes all connections between both members; they may connect again. */
     public void reset(String a, String b) {
-        connections.stream().filter(connection -> connection.isBetween(a, b)).forEach(Connection::close);
+        Stream.concat(connections(a, b), connections(b, a)).forEach(Connection::close);
+    }
+
+    private Stream<Connection> connections(String from, String to) {
+        return proxies(to).flatMap(proxy -> proxy.connections().stream()).filter(connection -> source(connection)
+                .equals(from));
     }
 
     /** Ends all faults; bytes that were held back arrive. */
@@ -154,8 +173,7 @@ public final class Network implements AutoCloseable {
 
     @Override
     public void close() {
-        listeners.keySet().forEach(this::unlisten);
+        namesByProxy.keySet().forEach(FaultProxy::close);
         heal();
-        connections.forEach(Connection::close);
     }
 }

@@ -4,10 +4,7 @@ package org.kvorum.itests.support;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -19,11 +16,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.kvorum.frames.Frames;
 import org.kvorum.frames.Http2Error;
 
-/** A proxy for HTTP/2 without TLS that injects faults. Thread-safe. */
+/** The faults of HTTP/2 without TLS, on a {@link FaultProxy}. Thread-safe. */
 public final class Relay implements AutoCloseable {
-    private final ServerSocket listener = new ServerSocket();
+    private final FaultProxy proxy;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger accepted = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();
     private final AtomicInteger excessCalls = new AtomicInteger();
 
@@ -31,7 +27,6 @@ public final class Relay implements AutoCloseable {
     private final AtomicLong busyUntilNanos = new AtomicLong(System.nanoTime());
 
     private volatile int port;
-    private volatile boolean refusing;
     private volatile boolean deaf;
     private volatile boolean frozen;
     private volatile long bytesPerSecond;
@@ -44,21 +39,12 @@ public final class Relay implements AutoCloseable {
     public Relay(String serverUrl, String host, int ownPort) throws IOException {
         leadTo(serverUrl);
         // A slow link must slow down the sender, and not hide its data in a large buffer.
-        listener.setReceiveBufferSize(1 << 17);
-        listener.bind(new InetSocketAddress(host, ownPort));
-        start(() -> {
-            while (!listener.isClosed()) {
-                try {
-                    new Link(listener.accept()).open();
-                } catch (IOException closed) {
-                    // The loop decides.
-                }
-            }
-        });
+        proxy = new FaultProxy(
+                new InetSocketAddress(host, ownPort), 1 << 17, connection -> new Link(connection).open());
     }
 
     public String url() {
-        return "http://" + listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
+        return proxy.url();
     }
 
     public void leadTo(String serverUrl) {
@@ -72,8 +58,7 @@ public final class Relay implements AutoCloseable {
 
     /** Closes all connections, and new ones too. */
     public void cut() {
-        refusing = true;
-        links.forEach(Link::close);
+        proxy.refuse();
     }
 
     /** Makes the open connections half-open, as a NAT that forgets them: nothing passes again, not even their end. */
@@ -108,17 +93,17 @@ public final class Relay implements AutoCloseable {
         frozen = false;
         bytesPerSecond = 0;
         streamsMax = 0;
-        refusing = false;
+        proxy.heal();
     }
 
     /** Returns the number of connections that their client has not closed. */
     public int connections() {
-        return links.size();
+        return proxy.connections().size();
     }
 
     /** Returns the number of all connections so far. */
     public int accepted() {
-        return accepted.get();
+        return proxy.accepted();
     }
 
     /** Returns the number of calls that have reached the server. */
@@ -133,8 +118,9 @@ public final class Relay implements AutoCloseable {
 
     /** One connection of a client. */
     private final class Link {
+        private final FaultProxy.Connection connection;
         private final Socket client;
-        private final Socket server = new Socket();
+        private final Socket server;
         private final int limit = streamsMax;
         private final Set<Integer> streams = ConcurrentHashMap.newKeySet();
         private volatile boolean silent;
@@ -145,30 +131,24 @@ public final class Relay implements AutoCloseable {
         private boolean greeted;
         private boolean leaving;
 
-        Link(Socket client) {
-            this.client = client;
+        Link(FaultProxy.Connection connection) {
+            this.connection = connection;
+            this.client = connection.client;
+            this.server = connection.server;
         }
 
         void open() {
-            accepted.incrementAndGet();
             links.add(this);
             if (frozen) {
                 silent = true;
             }
-            // Read it before the port: otherwise a link to the old server could outlast cut, leadTo and heal.
-            boolean refused = refusing;
             try {
-                server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                server.setTcpNoDelay(true);
-                client.setTcpNoDelay(true);
+                connection.connect(FaultProxy.loopback(port));
+                connection.start(this::copyRequests);
+                connection.start(this::copyResponses);
             } catch (IOException e) {
                 close();
             }
-            if (refused || refusing) {
-                close();
-            }
-            start(this::copyRequests);
-            start(this::copyResponses);
         }
 
         private void copyRequests() {
@@ -243,12 +223,8 @@ public final class Relay implements AutoCloseable {
         }
 
         void close() {
-            try (client;
-                    server) {
-                links.remove(this);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            links.remove(this);
+            connection.close();
         }
     }
 
@@ -308,15 +284,8 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    private static void start(Runnable body) {
-        var thread = new Thread(body, "relay");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
     @Override
     public void close() throws IOException {
-        listener.close();
-        cut();
+        proxy.close();
     }
 }

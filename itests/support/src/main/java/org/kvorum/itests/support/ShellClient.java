@@ -34,17 +34,10 @@ public final class ShellClient implements AutoCloseable {
     }
 
     private static SocketChannel connect(Path path) throws IOException, InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try {
-                return SocketChannel.open(UnixDomainSocketAddress.of(path));
-            } catch (SocketException e) {
-                if (System.nanoTime() - end > 0) {
-                    throw e;
-                }
-                Thread.sleep(PAUSE_MILLIS);
-            }
-        }
+        return Await.every(PAUSE_MILLIS)
+                .atMost(TIMEOUT)
+                .ignoring(SocketException.class::isInstance)
+                .until(path::toString, () -> SocketChannel.open(UnixDomainSocketAddress.of(path)), channel -> true);
     }
 
     /** Returns the text before the first prompt. */
@@ -72,16 +65,7 @@ public final class ShellClient implements AutoCloseable {
 
     /** Repeats a command until its output is as wanted, and returns that output. */
     public String await(String line, Predicate<String> wanted) throws IOException, InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        var output = run(line);
-        while (!wanted.test(output)) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError(line + " still prints:\n" + output);
-            }
-            Thread.sleep(PAUSE_MILLIS);
-            output = run(line);
-        }
-        return output;
+        return Await.every(PAUSE_MILLIS).atMost(TIMEOUT).until(() -> line, () -> run(line), wanted);
     }
 
     private void send(int type, int number, String text) throws IOException {

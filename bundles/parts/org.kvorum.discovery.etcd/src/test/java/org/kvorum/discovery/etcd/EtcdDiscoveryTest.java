@@ -3,6 +3,7 @@ package org.kvorum.discovery.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.kvorum.itests.support.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,8 +11,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -226,12 +225,5 @@ final class EtcdDiscoveryTest {
 
     private static DiscoveredCluster get(CompletableFuture<DiscoveredCluster> search) throws Exception {
         return search.get();
-    }
-
-    private static void await(BooleanSupplier condition) {
-        for (int i = 0; i < 200_000 && !condition.getAsBoolean(); i++) {
-            LockSupport.parkNanos(1_000_000);
-        }
-        assertThat(condition.getAsBoolean()).isTrue();
     }
 }

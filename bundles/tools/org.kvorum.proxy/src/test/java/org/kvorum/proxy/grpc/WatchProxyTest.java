@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Await;
 import org.kvorum.proto.etcdserverpb.WatchCancelRequest;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchGrpc;
@@ -80,14 +82,8 @@ final class WatchProxyTest {
         return IntStream.range(from, to).mapToObj(String::valueOf).toList();
     }
 
-    private static void await(Condition condition) throws Exception {
-        while (!condition.holds()) {
-            Thread.sleep(20);
-        }
-    }
-
-    private interface Condition {
-        boolean holds() throws Exception;
+    private static void await(Callable<Boolean> condition) {
+        Await.every(20).until(condition);
     }
 
     @Test

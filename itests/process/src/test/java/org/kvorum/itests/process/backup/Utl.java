@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShortLived;
 
 /**

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.MemberProcess;
 
 /** How clients read the responses. */
 enum Consumers {

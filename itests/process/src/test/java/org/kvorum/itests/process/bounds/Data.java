@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.kvorum.api.client.rpc.ApiMethod;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.proto.etcdserverpb.LeaseGrantRequest;
 import org.kvorum.proto.etcdserverpb.TxnRequest;
 

@@ -24,8 +24,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.kvorum.api.client.rpc.ApiMethod;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShortLived;
 import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
 import org.kvorum.proto.etcdserverpb.PutRequest;
@@ -333,11 +334,15 @@ final class Fixture implements AutoCloseable {
 
     /** Waits for a condition, as long as all processes run. */
     void await(String what, Callable<Boolean> condition) throws Exception {
-        for (int waited = 0; !condition.call(); waited += 100) {
-            requireAlive();
-            assertThat(waited).as("milliseconds until " + what).isLessThan(Responses.TIMEOUT_MILLIS);
-            MemberProcess.pause(Duration.ofMillis(100));
-        }
+        Await.every(100)
+                .atMost(Duration.ofMillis(2L * Responses.TIMEOUT_MILLIS))
+                .until(what, () -> {
+                    boolean holds = condition.call();
+                    if (!holds) {
+                        requireAlive();
+                    }
+                    return holds;
+                });
     }
 
     private void requireAlive() {

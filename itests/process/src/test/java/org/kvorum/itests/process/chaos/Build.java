@@ -9,8 +9,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * A version of Kvorum, and the JDK on which it runs. Each member has its own installation of both.

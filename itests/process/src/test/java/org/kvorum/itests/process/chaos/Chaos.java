@@ -8,8 +8,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.KvorumCluster;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Network;
 
 /** Runs {@link Rounds} on a cluster, with one fault after the other. */

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * Empties the disk of a member, or flips bits on it, and waits until the cluster has repaired that by itself. So only

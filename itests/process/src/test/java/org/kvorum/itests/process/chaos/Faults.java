@@ -11,10 +11,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.process.cluster.Security;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Network;
 
 /** Causes failures of machines and networks in a cluster. One thread; the seed selects the faults. */

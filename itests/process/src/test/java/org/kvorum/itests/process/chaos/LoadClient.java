@@ -30,7 +30,7 @@ import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Outcome;
 import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Response;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * A client that sends one request after the other to one member and records requests and results, without retries. If

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
+import org.kvorum.itests.support.MemberProcess;
 
 /** A control group that limits the memory of a member, as a container does. Needs Linux, and usually root. */
 record MemoryLimit(Path group) implements AutoCloseable {

@@ -14,11 +14,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kvorum.client.KvorumClient;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.backup.Utl;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.process.cluster.Security;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * Runs {@link Rounds} and {@link Churn} for hours, on one member of each disk engine, and checks that their

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.kvorum.client.KvorumClient;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.process.cluster.Security;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * Performs a rolling upgrade and a rollback, with one member in each of the {@link Rounds}. Each version leads members

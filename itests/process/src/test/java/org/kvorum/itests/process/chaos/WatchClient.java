@@ -17,7 +17,7 @@ import org.kvorum.checker.history.HistoryRecorder;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Watch;
 import org.kvorum.checker.history.WatchMessage;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * Watches a range. When its stream breaks, it continues at the same place on another member; each stream is a separate

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.MemberProcess;
 
 /** Three members with {@code --auto-repair}. They always start with the same flags, and tests only approve repairs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.MemberProcess;
 
 /** A member of a cluster of processes, with a client that uses only this member. One thread at a time. */
 public final class ClusterMember implements AutoCloseable {

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Network;
 
 /** Members as processes, each with the flags of its own unit file and its own address. One thread at a time. */
@@ -360,25 +360,11 @@ public final class KvorumCluster implements AutoCloseable {
 
     /** Repeats the attempt until there is a result. */
     public static <T> T await(String what, Duration timeout, Attempt<T> attempt) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        Exception last = null;
-        while (true) {
-            try {
-                var there = attempt.get();
-                if (there.isPresent()) {
-                    return there.get();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted", e);
-            } catch (ExecutionException | TimeoutException notYet) {
-                last = notYet;
-            }
-            if (deadline < System.nanoTime()) {
-                throw new AssertionError("waited " + timeout + " in vain for " + what, last);
-            }
-            MemberProcess.pause(Duration.ofMillis(20));
-        }
+        return Await.every(20)
+                .atMost(timeout)
+                .ignoring(e -> e instanceof ExecutionException || e instanceof TimeoutException)
+                .until(() -> what, attempt::get, Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Waits for the result of a future. */

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 
 /** The console of a member that does not know yet whether authentication is enabled. */
 class ConsoleBeforeJoinTest {

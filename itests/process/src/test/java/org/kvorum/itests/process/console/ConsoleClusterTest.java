@@ -39,9 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
+import org.kvorum.itests.support.MemberProcess;
 
 /** The numbers, the verdict and the actions of the console, against their sources. The tests share one cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.backup.StoredChunk;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShellClient;
 import org.kvorum.itests.support.ShortLived;
 

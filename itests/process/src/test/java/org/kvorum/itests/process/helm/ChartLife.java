@@ -13,6 +13,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import org.kvorum.itests.support.Await;
 import org.kvorum.tls.TestCertificates;
 
 /** The life of two installations. It runs as a program of its own, in the namespaces that {@link ChartTest} creates. */
@@ -26,10 +28,6 @@ final class ChartLife {
     private final ControlPlane plane;
     private final ApiClient api;
     private final Kubelet kubelet;
-
-    private interface Assertion {
-        void check() throws IOException, InterruptedException;
-    }
 
     private ChartLife(Path directory) throws GeneralSecurityException, IOException {
         authority = TestCertificates.authority(directory, "authority");
@@ -202,21 +200,22 @@ final class ChartLife {
     }
 
     /** Lets the kubelet work until an assertion holds. */
-    private void await(String what, Assertion assertion) throws IOException, InterruptedException {
-        var end = Instant.now().plus(TIMEOUT);
-        while (true) {
-            plane.requireRunning();
-            kubelet.sync();
-            try {
-                assertion.check();
-                System.out.println(Duration.between(began, Instant.now()).toSeconds() + " s: " + what);
-                return;
-            } catch (AssertionError notYet) {
-                if (Instant.now().isAfter(end)) {
-                    throw new AssertionError("not reached: " + what, notYet);
-                }
-            }
-            Thread.sleep(500);
-        }
+    private void await(String what, Await.Assertion assertion) throws IOException, InterruptedException {
+        Await.every(500)
+                .atMost(TIMEOUT)
+                .until(
+                        () -> what,
+                        () -> {
+                            plane.requireRunning();
+                            kubelet.sync();
+                            try {
+                                assertion.check();
+                                return Optional.<AssertionError>empty();
+                            } catch (AssertionError notYet) {
+                                return Optional.of(notYet);
+                            }
+                        },
+                        Optional::isEmpty);
+        System.out.println(Duration.between(began, Instant.now()).toSeconds() + " s: " + what);
     }
 }

@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.ShortLived;
 import org.kvorum.tls.TestCertificates;
 
@@ -99,10 +100,10 @@ final class ControlPlane {
                 "--service-account-key-file=" + certificate.certificateFile(),
                 "--service-account-signing-key-file=" + certificate.keyFile(),
                 "--disable-admission-plugins=TaintNodesByCondition");
-        while (!isReady()) {
+        Await.every(500).until(() -> {
             requireRunning();
-            Thread.sleep(500);
-        }
+            return isReady();
+        });
     }
 
     private boolean isReady() throws IOException, InterruptedException {

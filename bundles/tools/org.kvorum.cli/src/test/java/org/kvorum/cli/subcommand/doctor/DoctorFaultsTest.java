@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.CpuDelays.Cause;
-import org.kvorum.cli.subcommand.doctor.PeerProxy.Link;
+import org.kvorum.itests.support.Await;
 import org.kvorum.tls.TestCertificates;
 
 /**
@@ -324,18 +324,13 @@ final class DoctorFaultsTest {
         }
 
         private void await(FaultyCluster cluster, String phase, Predicate<List<String>> expected) {
-            var end = Instant.now().plusSeconds(90);
-            while (true) {
-                var found = cluster.findings();
+            Await.every(1).atMost(Duration.ofSeconds(90)).until(() -> phase + ": " + name, cluster::findings, found -> {
                 assertThat(found)
                         .as("false causes %s: %s", phase, name)
                         .noneMatch(finding -> matches(forbidden, finding)
                                 || (matches(List.of(NEVER), finding) && !matches(allowed, finding)));
-                if (expected.test(found)) {
-                    return;
-                }
-                assertThat(Instant.now()).as("%s: %s: %s", phase, name, found).isBefore(end);
-            }
+                return expected.test(found);
+            });
         }
 
         private static boolean matches(List<String> patterns, String finding) {

@@ -24,6 +24,7 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.command.PutRequest;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Internals;
 
 /** With real members. A busy machine has slow disks, so a cluster with all its members may still need attention. */
@@ -86,9 +87,7 @@ final class DoctorTest {
         }
 
         var recovery = CompletableFuture.supplyAsync(() -> ctl.run("yes\n", recover), task -> new Thread(task).start());
-        while (!recovery.isDone() && !ctl.output().contains("Waiting for m1")) {
-            Thread.sleep(20);
-        }
+        Await.every(20).until(() -> recovery.isDone() || ctl.output().contains("Waiting for m1"));
         servers.get(0).close();
         servers.add(KvorumServer.start(survivor.flag("force-new-cluster", "true")));
         assertThat(recovery.get(1, TimeUnit.MINUTES)).as(ctl::output).isZero();
@@ -152,9 +151,7 @@ final class DoctorTest {
                         Caller.process())
                 .get();
         enableAuthentication(ctl);
-        while (member.diagnostics().space().prefixes().isEmpty()) {
-            Thread.sleep(20);
-        }
+        Await.every(20).until(() -> !member.diagnostics().space().prefixes().isEmpty());
 
         assertThatThrownBy(ctl::inspect).hasMessageContaining("user name is empty");
         assertThat(ctl.as("eve").inspect().space().prefixes()).isEmpty();

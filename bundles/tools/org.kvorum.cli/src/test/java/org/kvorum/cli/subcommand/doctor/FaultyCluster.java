@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.cli.subcommand.doctor.PeerProxy.Link;
 import org.kvorum.command.PutRequest;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
+import org.kvorum.itests.support.FaultProxy;
 import org.kvorum.itests.support.Internals;
 
-/** The members m1, m2 and m3, each on a {@link FaultyHost} and behind a {@link PeerProxy}. */
+/** The members m1, m2 and m3, each on a {@link FaultyHost} and behind a {@link FaultProxy}. */
 final class FaultyCluster implements AutoCloseable {
     final Path directory;
 
@@ -35,7 +36,12 @@ final class FaultyCluster implements AutoCloseable {
 
     final class Member {
         final FaultyHost.Faults host = new FaultyHost.Faults();
-        private final PeerProxy proxy = new PeerProxy();
+        private volatile int peerPort;
+        private volatile Function<String, Link> links = from -> Link.OPEN;
+        private final FaultProxy proxy = new FaultProxy(
+                FaultProxy.loopback(0),
+                0,
+                connection -> connection.start(() -> Link.forward(connection, peerPort, from -> links.apply(from))));
 
         @SuppressWarnings("NullAway.Init")
         volatile KvorumServer server;
@@ -55,7 +61,7 @@ final class FaultyCluster implements AutoCloseable {
         private void launch(KvorumConfig config) {
             server = host.launch(() -> KvorumServer.launch(config.peerUrls("http://127.0.0.1:0")));
             launched.add(server);
-            proxy.target = URI.create(server.config().flags().getOrDefault("listen-peer-urls", ""))
+            peerPort = URI.create(server.config().flags().getOrDefault("listen-peer-urls", ""))
                     .getPort();
         }
 
@@ -108,7 +114,7 @@ final class FaultyCluster implements AutoCloseable {
         var ids = members.stream().map(Member::id).toList();
         for (int number = 1; number <= 3; number++) {
             int to = number;
-            m(to).proxy.links = from -> affected.test(ids.indexOf(from) + 1, to) ? state : Link.OPEN;
+            m(to).links = from -> affected.test(ids.indexOf(from) + 1, to) ? state : Link.OPEN;
         }
     }
 
@@ -116,7 +122,7 @@ final class FaultyCluster implements AutoCloseable {
     void heal() {
         for (var member : members) {
             member.host.clear();
-            member.proxy.links = from -> Link.OPEN;
+            member.links = from -> Link.OPEN;
         }
     }
 

@@ -28,6 +28,7 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Internals;
 
 /** With a member of Kvorum, which also knows times. */
@@ -162,11 +163,9 @@ final class HistoryOfMemberTest extends HistoryContract {
     private static void awaitBackup(KvorumServer server) throws Exception {
         var keys = member(server).keys();
         var latest = new BackupRange(KeyRange.single(Bytes.utf8("k")), 1, new RecoveryTarget.Latest());
-        while (!keys.rangeBackup(latest, Caller.process())
+        Await.every(20).until(() -> keys.rangeBackup(latest, Caller.process())
                 .handle((rows, failure) -> failure == null && rows.revision() == keys.revision())
-                .get()) {
-            Thread.sleep(20);
-        }
+                .get());
     }
 
     @Test

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.itests.process;
+package org.kvorum.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,12 +8,15 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShortLived;
 
 /**
@@ -46,19 +49,21 @@ class CostTest {
     void aPutAndAStartBecomeNoMoreExpensive() throws Exception {
         var loaded = directory.resolve("classes");
         var options = ShortLived.JAVA_OPTIONS + " -Xlog:class+load:file=" + loaded + "::filecount=0";
+        var url = "http://127.0.0.1:" + FreePorts.of(1)[0];
+        var flags = new ArrayList<>(MemberProcess.singleMemberFlags(directory, url));
         // Without commits of the engine, and with few ticks of Raft: on a busy machine, there would be more of them for
         // each put.
-        try (var member = KvorumProcess.start(
-                        directory,
-                        // a trained cache loads all its classes, also those that this member does not need
-                        Map.of("KVORUM_ARCHIVE", "no", "KVORUM_JAVA_OPTS", options),
-                        "--unsafe-no-fsync",
-                        "--heartbeat-interval=5000",
-                        "--election-timeout=50000",
-                        "--backend-batch-interval=1h",
-                        "--backend-batch-limit=1000000");
-                var client =
-                        Client.builder().endpoints(member.clientUrls().get(0)).build()) {
+        flags.addAll(List.of(
+                "--unsafe-no-fsync",
+                "--heartbeat-interval=5000",
+                "--election-timeout=50000",
+                "--backend-batch-interval=1h",
+                "--backend-batch-limit=1000000"));
+        try (var member = new MemberProcess(directory, flags);
+                var client = Client.builder().endpoints(url).build()) {
+            // a trained cache loads all its classes, also those that this member does not need
+            member.setVariables(Map.of("KVORUM_ARCHIVE", "no", "KVORUM_JAVA_OPTS", options));
+            member.start();
             put(client, 1);
             // The platform bundles start after a fixed delay: on a busy machine, before this put.
             double classes = Files.readAllLines(loaded).stream()
@@ -84,7 +89,7 @@ class CostTest {
     }
 
     /** Returns what {@link #THREADS} have allocated. Below 100 MiB, a thread dump gives that in KiB or bytes. */
-    private static long allocatedBytes(KvorumProcess member) throws Exception {
+    private static long allocatedBytes(MemberProcess member) throws Exception {
         var jcmd = new ProcessBuilder(
                         System.getProperty("java.home") + "/bin/jcmd",
                         "-J-Dsun.tools.attach.attachTimeout=300000",

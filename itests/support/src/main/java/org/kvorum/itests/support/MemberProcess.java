@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.itests.process;
+package org.kvorum.itests.support;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -15,10 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.kvorum.itests.support.FreePorts;
-import org.kvorum.itests.support.ShortLived;
+import java.util.function.Consumer;
 
 /**
  * The process of one member, with a minimal environment, as under a supervisor. It can be started again after it has
@@ -40,13 +40,30 @@ public final class MemberProcess implements AutoCloseable {
     private Map<String, String> variables = Map.of();
     private final String failPoints = "127.0.0.1:" + FreePorts.of(1)[0];
     private int starts;
-    private volatile @Nullable Process process;
+    private volatile Process process;
 
     /** Creates a member with its logs in the directory, without starting it. */
     public MemberProcess(Path directory, List<String> flags) {
         this.directory = directory;
         this.flags = List.copyOf(flags);
         Runtime.getRuntime().addShutdownHook(new Thread(this::destroy));
+    }
+
+    /** Creates a member for {@link #spawn(ProcessBuilder)}. */
+    public MemberProcess(Path directory) {
+        this(directory, List.of());
+    }
+
+    /** Returns the flags of a cluster of one member, with a free peer port. */
+    public static List<String> singleMemberFlags(Path directory, String clientUrl) {
+        var peerUrl = "http://127.0.0.1:" + FreePorts.of(1)[0];
+        return List.of(
+                "--data-dir=" + directory.resolve("data"),
+                "--listen-client-urls=" + clientUrl,
+                "--advertise-client-urls=" + clientUrl,
+                "--listen-peer-urls=" + peerUrl,
+                "--initial-advertise-peer-urls=" + peerUrl,
+                "--initial-cluster=default=" + peerUrl);
     }
 
     /** Installs the plugin below the directory. Members with the returned flag obey {@link #setFailPoint}. */
@@ -107,9 +124,6 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Starts the process and returns at once. */
     public void spawn() {
-        if (isAlive()) {
-            throw new IllegalStateException("runs already");
-        }
         var command = new ArrayList<String>();
         command.add(program.toString());
         command.addAll(flags);
@@ -124,8 +138,20 @@ public final class MemberProcess implements AutoCloseable {
         builder.environment().putAll(variables);
         builder.redirectOutput(
                 ProcessBuilder.Redirect.to(directory.resolve("stdout").toFile()));
+        spawn(builder, builder::redirectError);
+    }
+
+    /** Starts a command with its own flags and environment, and returns at once. The log has all its output. */
+    public void spawn(ProcessBuilder command) {
+        spawn(command.redirectErrorStream(true), command::redirectOutput);
+    }
+
+    private void spawn(ProcessBuilder builder, Consumer<File> redirect) {
+        if (isAlive()) {
+            throw new IllegalStateException("runs already: " + logFile());
+        }
         starts++;
-        builder.redirectError(ProcessBuilder.Redirect.to(logFile().toFile()));
+        redirect.accept(logFile().toFile());
         try {
             process = builder.start();
         } catch (IOException e) {
@@ -141,21 +167,37 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Waits until the process reports that it is ready. */
     public void awaitReady() {
-        awaitLine("ready to serve client requests", START_TIMEOUT);
+        awaitLine("ready to serve client requests");
+    }
+
+    /** Waits for a line as long as a start may take. */
+    public void awaitLine(String text) {
+        awaitLine(text, START_TIMEOUT);
     }
 
     /** Waits for a line of this start's log that contains the text. */
     public void awaitLine(String text, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (log().stream().noneMatch(line -> line.contains(text))) {
-            if (!isAlive() || deadline < System.nanoTime()) {
-                boolean alive = isAlive();
-                close();
-                throw new AssertionError("no line with \"" + text + "\" by " + (alive ? "a live" : "an ended")
-                        + " process:\n" + String.join("\n", log()));
-            }
-            pause(Duration.ofMillis(5));
+        try {
+            await(Await.every(5).atMost(timeout), "line with \"" + text + "\"", () -> log().stream()
+                    .anyMatch(line -> line.contains(text)));
+        } catch (AssertionError e) {
+            close();
+            throw e;
         }
+    }
+
+    /** Waits for a condition. Fails with the log after the timeout, or as soon as the process has ended. */
+    public void await(Await polling, String what, Callable<Boolean> condition) {
+        Callable<String> failure = () -> "no " + what + " by " + (isAlive() ? "a live" : "an ended") + " process; "
+                + logFile() + ":\n" + String.join("\n", log());
+        polling.until(failure, () -> {
+            boolean alive = isAlive();
+            boolean holds = condition.call();
+            if (!holds && !alive) {
+                throw new AssertionError(failure.call());
+            }
+            return holds;
+        });
     }
 
     /** Returns whether the process runs. */
@@ -234,7 +276,7 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** Uses the shell, because a minimal system has no executable {@code kill}. */
-    static void signal(long pid, String name) {
+    public static void signal(long pid, String name) {
         var command = "kill -" + name + " " + pid;
         try {
             int status = new ProcessBuilder("sh", "-c", command)
