@@ -35,7 +35,7 @@ import org.kvorum.env.system.SystemEnvironment;
  * {@link Faults}. Then its disk and CPU have only the injected faults, and not those of the machine.
  */
 public final class FaultyHost implements Environment {
-    private static final ThreadLocal<Faults> LAUNCHING = new ThreadLocal<>();
+    private static final ThreadLocal<Faults> LAUNCHING = new InheritableThreadLocal<>();
     private static final long DISK_BYTES = 100_000_000_000L;
 
     private final Environment real = new SystemEnvironment();
