@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
@@ -14,9 +13,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.LeaseState;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.spi.AbstractLeases;
-import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
@@ -26,19 +23,19 @@ import org.kvorum.concurrent.Uninterruptible;
 final class LocalLeases extends AbstractLeases {
     private final KvorumMember member;
     private final RandomGenerator random;
-    private final Executor application;
+    private final ApplicationCalls application;
     private final Set<CompletableFuture<?>> revocations = ConcurrentHashMap.newKeySet();
 
-    LocalLeases(KvorumMember member, ClientRuntime runtime) {
-        super(runtime);
+    LocalLeases(KvorumMember member, ApplicationCalls application) {
+        super(application.runtime());
         this.member = member;
-        this.application = runtime.scheduler();
-        this.random = runtime.scheduler().random();
+        this.application = application;
+        this.random = application.runtime().scheduler().random();
     }
 
     @Override
     public CompletableFuture<LeaseState> grant(Duration ttl) {
-        return ClientFuture.of(grantHeld(ttl), application);
+        return application.start(() -> grantHeld(ttl));
     }
 
     @Override
@@ -52,7 +49,7 @@ final class LocalLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<Duration> renew(long id) {
-        return ClientFuture.of(renewal(id), application);
+        return application.start(() -> renewal(id));
     }
 
     @Override
@@ -73,7 +70,7 @@ final class LocalLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<Void> revoke(long id) {
-        return ClientFuture.of(revokeHeld(id), application);
+        return application.start(() -> revokeHeld(id));
     }
 
     @Override
@@ -92,8 +89,9 @@ final class LocalLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<LeaseState> state(long id, boolean keys) {
-        return forApplication(
-                member.leases().leaseTimeToLive(id, keys, Caller.process()).thenApply(info -> {
+        return application.start(() -> member.leases()
+                .leaseTimeToLive(id, keys, Caller.process())
+                .thenApply(info -> {
                     if (info.remainingSeconds() < 0) {
                         throw gone();
                     }
@@ -107,15 +105,11 @@ final class LocalLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<List<Long>> all() {
-        return forApplication(member.leases().leaseIds(Caller.process()));
+        return application.start(() -> member.leases().leaseIds(Caller.process()));
     }
 
     private CompletableFuture<ApplyResult> propose(Command command) {
         return ClientExceptions.convert(member.keys().submit(() -> member.propose(command, Caller.process())));
-    }
-
-    private <T> CompletableFuture<T> forApplication(CompletableFuture<T> response) {
-        return ClientFuture.of(ClientExceptions.convert(response), application);
     }
 
     private static KvorumException gone() {

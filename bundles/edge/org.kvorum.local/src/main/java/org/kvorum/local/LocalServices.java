@@ -2,6 +2,7 @@
 package org.kvorum.local;
 
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
@@ -25,18 +26,18 @@ public final class LocalServices extends AbstractClient {
 
     /** Creates the client with a custom scheduler, which it closes when it is closed. */
     public LocalServices(KvorumMember member, Scheduler scheduler) {
-        this(member, new ClientRuntime(scheduler));
+        this(member, new ClientRuntime(scheduler), scheduler);
     }
 
-    private LocalServices(KvorumMember member, ClientRuntime runtime) {
+    private LocalServices(KvorumMember member, ClientRuntime runtime, Executor futures) {
         super(
-                new SubmittedKeyValue(member, runtime.scheduler()),
+                new SubmittedKeyValue(member, new ApplicationCalls(runtime, futures)),
                 new SubmittedKeyValue(member, null),
                 new Watches(
                         new HubSource(member, Caller::process),
                         runtime,
                         () -> member.keys().revision() + 1),
-                new LocalLeases(member, runtime),
+                new LocalLeases(member, new ApplicationCalls(runtime, futures)),
                 runtime);
     }
 
@@ -49,5 +50,24 @@ public final class LocalServices extends AbstractClient {
         stop(new KvorumException(ErrorCode.STOPPED));
         ((LocalLeases) leases()).awaitRevocations(CLOSE_TIMEOUT);
         runtime().scheduler().close();
+    }
+
+    /** Clients whose requests complete on one thread pool, so that a client for each request costs no thread. */
+    public static final class Group implements AutoCloseable {
+        private final Scheduler futures = Scheduler.system();
+
+        /** Creates a group. Its threads start when they are needed. */
+        public Group() {}
+
+        /** Creates a client of a member that is ready. */
+        public LocalServices newClient(KvorumMember member) {
+            return new LocalServices(member, new ClientRuntime(Scheduler.system()), futures);
+        }
+
+        /** Lets the threads end. Does not close the clients. */
+        @Override
+        public void close() {
+            futures.close();
+        }
     }
 }

@@ -2,7 +2,6 @@
 package org.kvorum.local;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -17,20 +16,19 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberKeys;
-import org.kvorum.client.rpc.ClientFuture;
 
 /** Takes requests from any thread, and runs them on the threads of the member. */
 final class SubmittedKeyValue implements KvClient {
     private final MemberKeys keys;
     private final KvClient direct;
-    private final @Nullable Executor application;
+    private final @Nullable ApplicationCalls application;
 
     /**
      * Creates the service.
      *
-     * @param application completes the futures; {@code null} for the client's own requests, whose stages do not block
+     * @param application {@code null} for the client's own requests, whose stages do not block
      */
-    SubmittedKeyValue(KvorumMember member, @Nullable Executor application) {
+    SubmittedKeyValue(KvorumMember member, @Nullable ApplicationCalls application) {
         this.keys = member.keys();
         this.direct = new LocalKeyValue(member, Caller::process);
         this.application = application;
@@ -62,7 +60,8 @@ final class SubmittedKeyValue implements KvClient {
     }
 
     private <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
-        var response = ClientExceptions.convert(keys.submit(request));
-        return application == null ? response : ClientFuture.of(response, application);
+        return application == null
+                ? ClientExceptions.convert(keys.submit(request))
+                : application.start(() -> keys.submit(request));
     }
 }

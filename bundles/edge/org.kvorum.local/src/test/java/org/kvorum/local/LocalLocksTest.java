@@ -245,7 +245,9 @@ final class LocalLocksTest {
         granted.complete(null);
         assertThatThrownBy(() -> lease.get()).hasCauseInstanceOf(KvorumException.class);
         assertThatThrownBy(() -> lock.get()).hasCauseInstanceOf(KvorumException.class);
-        await(() -> leases.all().join().isEmpty());
+        try (var other = new LocalServices(node.member)) {
+            await(() -> other.leases().all().join().isEmpty());
+        }
     }
 
     @Test

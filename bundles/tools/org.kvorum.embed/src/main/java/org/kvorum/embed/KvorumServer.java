@@ -43,6 +43,7 @@ public final class KvorumServer implements AutoCloseable {
     private final MemberSettings settings;
     private final ServiceLoaderParts parts;
     private final EventLoop loop;
+    private final LocalServices.Group clients = new LocalServices.Group();
     private final CompletableFuture<KvorumServer> ready = new CompletableFuture<>();
 
     /** Completes when the server is closed. */
@@ -262,11 +263,11 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Returns an in-process client of this member. It has all permissions, even if authentication is enabled, and is
-     * closed together with the server. The server must be ready.
+     * Returns a new in-process client of this member. It has all permissions, even if authentication is enabled. The
+     * server keeps it in memory, and closes it when it stops, so reuse it. The server must be ready.
      */
     public Client client() {
-        var client = new LocalServices(running(member));
+        var client = clients.newClient(running(member));
         var unused = over.thenRun(client::close);
         return client;
     }
@@ -336,6 +337,7 @@ public final class KvorumServer implements AutoCloseable {
                 how.accept(started);
                 loop.close();
             } finally {
+                clients.close();
                 over.complete(null);
             }
             ready.completeExceptionally(closedEarly());

@@ -17,11 +17,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +43,7 @@ import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.local.LocalServices;
 
 /**
  * Calls every method of the server and of its client. No thread that runs code of the application may enter the engine,
@@ -111,9 +114,28 @@ class ApplicationThreadsTest {
                         other);
             }
             callAll(Client.class, server::client, other);
-            var closed = server.client();
+            // Futures may complete after their thread pool was closed.
+            var closed = new LocalServices.Group();
             closed.close();
-            callAll(KvClient.class, closed::keyValue, other);
+            try (var late = closed.newClient(server.member())) {
+                callAll(KvClient.class, late::keyValue, other);
+            }
+        }
+    }
+
+    @Test
+    void aClientForEachRequestCostsNoThread() throws InterruptedException {
+        try (var server = KvorumServer.start(config())) {
+            var threads = ConcurrentHashMap.<Thread>newKeySet();
+            var done = new Semaphore(0);
+            for (int i = 0; i < 400; i++) {
+                var unused = server.client().keyValue().put("k", "v").whenComplete((result, failure) -> {
+                    threads.add(Thread.currentThread());
+                    done.release();
+                });
+                done.acquire();
+            }
+            assertThat(threads).hasSizeLessThan(100);
         }
     }
 

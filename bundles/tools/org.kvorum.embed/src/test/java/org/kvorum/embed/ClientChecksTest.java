@@ -39,6 +39,10 @@ class ClientChecksTest {
             assertThat(outcomes(server.client(), opsMax))
                     .isEqualTo(outcomes(remote, opsMax))
                     .contains("accepted", ErrorCode.TOO_MANY_OPS.name(), ErrorCode.REQUEST_TOO_LARGE.name());
+
+            var closed = server.client();
+            closed.close();
+            assertThat(outcomes(closed, opsMax)).containsOnly(ErrorCode.STOPPED.name());
         }
     }
 
@@ -74,6 +78,7 @@ class ClientChecksTest {
         calls.add(client.leases().renew(7));
         calls.add(client.leases().revoke(7));
         calls.add(client.leases().state(7, true));
+        calls.add(client.leases().all());
         return calls.stream()
                 .map(call -> call.handle((result, failure) -> failure == null
                                 ? "accepted"
