@@ -108,6 +108,11 @@
                   <pattern>org.snakeyaml</pattern>
                   <shadedPattern>org.kvorum.shaded.org.snakeyaml</shadedPattern>
                 </relocation>
+                <!-- Netty then finds no Flight Recorder, whose listener would keep the class loader forever. -->
+                <relocation>
+                  <pattern>jdk.jfr.FlightRecorder</pattern>
+                  <shadedPattern>org.kvorum.shaded.absent.FlightRecorder</shadedPattern>
+                </relocation>
                 <!-- Their signatures have relocated types, and an application may also have the original bundles. -->
                 <relocation>
                   <pattern>org.kvorum.http</pattern>
