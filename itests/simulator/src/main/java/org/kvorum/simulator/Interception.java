@@ -5,10 +5,13 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.storage.DatabaseStore;
+import org.kvorum.api.storage.DatabaseView;
 
 /** Replaces calls between a member and one of its parts. */
 final class Interception {
@@ -31,7 +34,12 @@ final class Interception {
 
     /** Returns a part that calls the replacement. */
     static <T> T wrap(Class<T> port, T part, Instead instead) {
-        Class<?> type = part instanceof DatabaseEngine ? DatabaseEngine.class : port;
+        Class<?> type = port;
+        for (var internal : List.of(DatabaseEngine.class, DatabaseStore.class, DatabaseView.class)) {
+            if (internal.isInstance(part)) {
+                type = internal;
+            }
+        }
         return port.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, new Handler(part, instead)));
     }

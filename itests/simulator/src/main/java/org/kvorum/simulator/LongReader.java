@@ -11,11 +11,11 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Response;
 import org.kvorum.command.RangeRequest;
-import org.kvorum.spi.storage.SnapshotContent;
 
 /**
  * Reads a backup, or all keys, in pieces over some seconds, while the member writes, compacts and defragments. The

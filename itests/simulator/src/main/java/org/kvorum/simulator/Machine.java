@@ -31,6 +31,7 @@ import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.auth.BackendAuthStoreFactory;
@@ -728,8 +729,8 @@ final class Machine {
 
     private static StorageEngine withSmallCache(StorageEngine engine) {
         return wrap(StorageEngine.class, engine, (method, arguments, call) -> {
-            var result = arguments.length == 1 && arguments[0] instanceof StoreOptions options
-                    ? call.with(new StoreOptions(options.directory(), SMALL_CACHE_BYTES, options.fsync()))
+            var result = method.equals("open") && arguments[0] instanceof StoreOptions options
+                    ? call.with(new StoreOptions(options.directory(), SMALL_CACHE_BYTES, options.fsync()), Hints.NONE)
                     : call.with(arguments);
             return result instanceof StorageEngine other ? withSmallCache(other) : result;
         });

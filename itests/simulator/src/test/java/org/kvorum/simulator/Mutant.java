@@ -83,6 +83,7 @@ import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerHandler;
@@ -1200,8 +1201,8 @@ enum Mutant implements Sabotage {
 
     private static StorageEngine withoutSync(StorageEngine engine) {
         return wrap(StorageEngine.class, engine, (method, arguments, call) -> {
-            var result = arguments.length == 1 && arguments[0] instanceof StoreOptions options
-                    ? call.with(new StoreOptions(options.directory(), options.cacheBytesMax(), false))
+            var result = arguments.length == 2 && arguments[0] instanceof StoreOptions options
+                    ? call.with(new StoreOptions(options.directory(), options.cacheBytesMax(), false), Hints.NONE)
                     : call.with(arguments);
             return result instanceof StorageEngine other ? withoutSync(other) : result;
         });

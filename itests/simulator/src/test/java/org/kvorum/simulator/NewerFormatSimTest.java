@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.Castagnoli;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.bbolt.BboltFormat;
 

@@ -7,8 +7,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.spi.storage.Hints;
 
 /** Stores each hint as a {@link BlockFile} named {@code *.hint}. Thread-safe; the methods block. */
 public final class HintFiles implements Hints {

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.env.sim.MemoryDisk;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.support.HintFiles;
 
 /** An index from a hint must equal the one from all records, and a hint that is not proved must not be used. */

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.DatabaseView;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.StoreCursor;
 import org.kvorum.spi.storage.StoreScan;
-import org.kvorum.spi.storage.StoreView;
 import org.kvorum.spi.storage.WriteBatch;
 
 /** The state at one point in time: the writes of the active buffer up to then, the flushing buffer, and the engine. */
-final class MergedView implements StoreView {
+final class MergedView implements DatabaseView {
     private final BackendState state;
     private final @Nullable AppliedPosition applied;
     private final int upTo;
@@ -49,7 +49,7 @@ final class MergedView implements StoreView {
     @Override
     public void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
         if (bucket.equals(Bucket.META)) {
-            StoreView.super.getAll(bucket, keys, receiver);
+            DatabaseView.super.getAll(bucket, keys, receiver);
             return;
         }
         if (keys.isEmpty() || !state.reachesDownTo(bucket, keys.get(keys.size() - 1))) {
@@ -105,7 +105,7 @@ final class MergedView implements StoreView {
             }
         }
         all.writes().addAll(changes.writes());
-        return state.engine().view().export(buckets, all);
+        return DatabaseView.export(state.engine().view(), buckets, all);
     }
 
     /** Returns the writes that the engine's view lacks, the newest first. */

@@ -4,13 +4,13 @@ package org.kvorum.storage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreView;
 
 /** A store with a count of its users. It is closed when the backend and all views have released it. */
 final class OpenStore {
-    private final Store store;
+    private final DatabaseStore store;
     private final EventLoop closer;
     private final AtomicInteger users = new AtomicInteger(1);
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -19,12 +19,12 @@ final class OpenStore {
     /**
      * Creates the object with the caller as its first user. The store is closed on the loop, because that may block.
      */
-    OpenStore(Store store, EventLoop closer) {
+    OpenStore(DatabaseStore store, EventLoop closer) {
         this.store = store;
         this.closer = closer;
     }
 
-    Store store() {
+    DatabaseStore store() {
         return store;
     }
 

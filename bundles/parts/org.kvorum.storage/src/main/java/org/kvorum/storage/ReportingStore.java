@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.BucketSize;
+import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.DatabaseStore;
+import org.kvorum.api.storage.DatabaseView;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.BucketSize;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.DatabaseSize;
 import org.kvorum.spi.storage.ScrubResult;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreCursor;
 import org.kvorum.spi.storage.StoreScan;
@@ -23,7 +25,7 @@ import org.kvorum.spi.storage.WriteBatch;
  * Reports all corruption that a store, its views and their cursors throw. So no reader can hide it by handling the
  * exception.
  */
-final class ReportingStore implements Store {
+final class ReportingStore implements DatabaseStore {
     private final Store store;
     private final UnaryOperator<CorruptStoreException> report;
 
@@ -80,12 +82,12 @@ final class ReportingStore implements Store {
 
     @Override
     public Optional<DatabaseSize> databaseSize() {
-        return store.databaseSize();
+        return store instanceof DatabaseStore database ? database.databaseSize() : Optional.empty();
     }
 
     @Override
     public Optional<BucketSize> keysSize() {
-        return store.keysSize();
+        return store instanceof DatabaseStore database ? database.keysSize() : Optional.empty();
     }
 
     @Override
@@ -103,7 +105,7 @@ final class ReportingStore implements Store {
         store.close();
     }
 
-    private final class ReportingView implements StoreView {
+    private final class ReportingView implements DatabaseView {
         private final StoreView view;
 
         ReportingView(StoreView view) {
@@ -149,7 +151,7 @@ final class ReportingStore implements Store {
         @Override
         public Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
             try {
-                return view.export(buckets, changes).map(ReportingContent::new);
+                return DatabaseView.export(view, buckets, changes).map(ReportingContent::new);
             } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.BucketSize;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.BucketSize;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreView;
 import org.kvorum.spi.storage.WriteBatch;
 
@@ -75,13 +75,13 @@ final class SizeEstimate {
 
     /**
      * Reads the counters, or counts all records. A store that no other software writes is counted unless it is
-     * {@linkplain Store#isComplete complete}, and must agree with its counters: checksums alone do not show that
-     * records or whole buckets are missing.
+     * {@linkplain DatabaseStore#isComplete complete}, and must agree with its counters: checksums alone do not show
+     * that records or whole buckets are missing.
      *
      * @param view the present state of the store
      * @throws CorruptStoreException if the records contradict the counters
      */
-    static SizeEstimate open(Store store, StoreView view) {
+    static SizeEstimate open(DatabaseStore store, StoreView view) {
         var accounts = new SizeEstimate();
         // etcd may have written to such a store
         boolean shared = store.databaseSize().isPresent();

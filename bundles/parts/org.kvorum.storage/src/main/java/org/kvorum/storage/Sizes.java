@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
-import org.kvorum.spi.storage.Store;
+import org.kvorum.api.storage.DatabaseStore;
 
 /**
  * The size of etcd's database file with the records of the engine.
@@ -22,7 +22,7 @@ record Sizes(long keyBytes, long otherPages, long allocatedPages) {
      *
      * @param temporaryBytes the part of the file that a running defragmentation has added
      */
-    static Sizes of(Store store, SizeEstimate accounts, long temporaryBytes) {
+    static Sizes of(DatabaseStore store, SizeEstimate accounts, long temporaryBytes) {
         if (store.reclaimsByItself()) {
             return new Sizes(accounts.sizes().keyBytes, accounts.sizes().otherPages, 0);
         }

@@ -8,6 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
@@ -60,7 +61,7 @@ final class StoreMigration implements Backend.Migration {
     }
 
     StoreMigration(
-            Store target,
+            DatabaseStore target,
             boolean durable,
             ReentrantLock engineLock,
             EventLoop loop,

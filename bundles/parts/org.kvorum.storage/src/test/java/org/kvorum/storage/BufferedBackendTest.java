@@ -13,10 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.storage.BackendOptions;
+import org.kvorum.api.storage.BucketSize;
+import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.DatabaseSize;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
@@ -714,7 +716,7 @@ final class BufferedBackendTest {
     }
 
     /** A store that keeps its data when it is closed, and can be made to fail. */
-    private static final class KeptStore implements Store {
+    private static final class KeptStore implements DatabaseStore {
         private boolean complete;
         private boolean reclaimsByItself;
         private final Store memory = new MemoryEngine().open(new StoreOptions(Path.of("unused"), 0, true));
@@ -755,6 +757,11 @@ final class BufferedBackendTest {
         }
 
         private @Nullable DatabaseSize file;
+
+        @Override
+        public Optional<BucketSize> keysSize() {
+            return Optional.empty();
+        }
 
         @Override
         public Optional<DatabaseSize> databaseSize() {

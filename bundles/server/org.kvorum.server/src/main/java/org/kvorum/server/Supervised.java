@@ -14,6 +14,7 @@ import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StepProgress;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.server.cluster.Peers;
@@ -24,7 +25,6 @@ import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.Quarantine;
 import org.kvorum.server.state.DatabaseSnapshots;
 import org.kvorum.server.state.Defragmentation;
-import org.kvorum.spi.storage.SnapshotContent;
 
 /** A running member for one of its extensions. See {@link SupervisedMember}. */
 record Supervised(

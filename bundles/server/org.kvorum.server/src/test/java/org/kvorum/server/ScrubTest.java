@@ -25,13 +25,13 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.Hints;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.spi.metrics.Sample;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.Hints;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreView;
 

@@ -62,8 +62,6 @@ public enum ErrorCode {
     INVALID_DOWNGRADE_TARGET_VERSION(StatusCode.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version"),
     DOWNGRADE_IN_PROGRESS(StatusCode.FAILED_PRECONDITION, "etcdserver: cluster has a downgrade job in progress"),
     NO_INFLIGHT_DOWNGRADE(StatusCode.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
-    /** Only members of version 0.1.0-rc.1 return this. */
-    DELETION_TOO_LARGE(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: the deletion needs too much memory"),
     TXN_RESPONSE_TOO_LARGE(
             StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: the transaction's response needs too much memory; its writes, if any, were"

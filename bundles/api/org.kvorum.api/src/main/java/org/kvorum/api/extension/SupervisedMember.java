@@ -12,9 +12,9 @@ import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StepProgress;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

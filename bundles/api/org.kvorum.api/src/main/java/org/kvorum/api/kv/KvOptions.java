@@ -2,7 +2,7 @@
 package org.kvorum.api.kv;
 
 import java.time.Duration;
-import org.kvorum.spi.storage.Hints;
+import org.kvorum.api.storage.Hints;
 
 /**
  * How a store compacts, and how much memory it may take.

@@ -4,8 +4,8 @@ package org.kvorum.api.member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.command.AlarmRequest;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

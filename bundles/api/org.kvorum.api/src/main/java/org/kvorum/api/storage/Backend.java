@@ -107,7 +107,8 @@ public interface Backend extends AutoCloseable {
 
     /**
      * Returns the bytes allocated as etcd counts them for quota and status: whole pages, including freed ones until
-     * {@link #defragment}. This is the {@link Store#databaseSize} if there is one, with space for the pending writes.
+     * {@link #defragment}. This is the {@link DatabaseStore#databaseSize} if there is one, with space for the pending
+     * writes.
      */
     long sizeBytes();
 

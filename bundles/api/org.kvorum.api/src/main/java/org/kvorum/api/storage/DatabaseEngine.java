@@ -2,13 +2,11 @@
 package org.kvorum.api.storage;
 
 import java.nio.file.Path;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.StorageException;
-import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -21,7 +19,10 @@ public interface DatabaseEngine extends StorageEngine {
     }
 
     /** Returns this engine with the files of all its stores on the disk. */
-    StorageEngine on(Disk disk);
+    DatabaseEngine on(Disk disk);
+
+    /** Opens a store, with hints that save it from reading all pages. */
+    DatabaseStore open(StoreOptions options, Hints hints);
 
     /**
      * Checks a database file of etcd completely, and opens it in place as a store.
@@ -32,7 +33,7 @@ public interface DatabaseEngine extends StorageEngine {
      * @throws CorruptStoreException if the file is corrupt
      * @throws StorageException if it cannot be opened
      */
-    Optional<Store> adopt(Path database, @Nullable Findings findings, StoreOptions options);
+    DatabaseStore adopt(Path database, @Nullable Findings findings, StoreOptions options, Hints hints);
 
     /** What a check has learned about a database file, such as the checksums of its pages. It can be used only once. */
     @ProviderType

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.spi.storage;
 
-import java.util.Optional;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -30,26 +29,11 @@ public interface Store extends AutoCloseable {
     long diskBytes();
 
     /**
-     * Returns the size of the file if the store is a database that etcd may open and change; quota and status then use
-     * it. Empty for all other engines, for which the backend calculates the size. Called by the writer.
-     */
-    default Optional<DatabaseSize> databaseSize() {
-        return Optional.empty();
-    }
-
-    /**
      * Returns whether the engine has verified, when it opened the store, that no record is missing and that no other
      * software has written last. If not, startup counts all records, which reads their values.
      */
     default boolean isComplete() {
         return false;
-    }
-
-    /**
-     * Returns the size of {@link Bucket#KEY} if the engine knows it without reading the records. Called by the writer.
-     */
-    default Optional<BucketSize> keysSize() {
-        return Optional.empty();
     }
 
     /**

@@ -10,16 +10,10 @@ import java.nio.file.Path;
  * @param cacheBytesMax the maximum memory for its cache, in bytes of the heap
  * @param nativeBytesMax the maximum memory outside of the heap, for the caches and buffers of a native library
  * @param fsync whether writes are forced to disk; {@code false} only with {@code --unsafe-no-fsync}
- * @param hints where the engine may keep what saves it from reading the whole store when it opens it
  */
-public record StoreOptions(Path directory, long cacheBytesMax, long nativeBytesMax, boolean fsync, Hints hints) {
+public record StoreOptions(Path directory, long cacheBytesMax, long nativeBytesMax, boolean fsync) {
     /** Creates settings with the same limit in the heap and outside of it. */
-    public StoreOptions(Path directory, long cacheBytesMax, boolean fsync, Hints hints) {
-        this(directory, cacheBytesMax, cacheBytesMax, fsync, hints);
-    }
-
-    /** Creates settings without hints. */
     public StoreOptions(Path directory, long cacheBytesMax, boolean fsync) {
-        this(directory, cacheBytesMax, fsync, Hints.NONE);
+        this(directory, cacheBytesMax, cacheBytesMax, fsync);
     }
 }

@@ -3,7 +3,6 @@ package org.kvorum.spi.storage;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -55,17 +54,6 @@ public interface StoreView extends AutoCloseable {
     /** Like {@link #cursor}, but only lends the records. An engine may then read all of them into the same memory. */
     default StoreScan scan(Bucket bucket, Bytes from, Bytes to) {
         return new StoreScan(cursor(bucket, from, to));
-    }
-
-    /**
-     * Returns this view as a database file in etcd's format, if the engine can produce that faster than from its
-     * records. The view must stay open until the content is closed. Blocks.
-     *
-     * @param buckets the buckets of the file; one without records is written as an empty bucket
-     * @param changes writes that the file must contain in addition; they do not change the store
-     */
-    default Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
-        return Optional.empty();
     }
 
     @Override

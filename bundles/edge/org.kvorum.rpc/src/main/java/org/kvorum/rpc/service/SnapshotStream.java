@@ -13,6 +13,7 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.bytes.wire.WireReader;
@@ -20,7 +21,6 @@ import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.proto.etcdserverpb.SnapshotResponse;
 import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.sockets.UnexpectedErrors;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.text.Digests;
 
 /**

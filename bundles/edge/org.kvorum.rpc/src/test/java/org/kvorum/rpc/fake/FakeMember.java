@@ -50,6 +50,7 @@ import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.StorageState;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.bytes.Bytes;
@@ -67,7 +68,6 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.concurrent.Cancellable;
-import org.kvorum.spi.storage.SnapshotContent;
 
 /** A fake member, the only one of its cluster. */
 public final class FakeMember

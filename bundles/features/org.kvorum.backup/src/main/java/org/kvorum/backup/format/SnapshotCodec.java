@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.function.LongConsumer;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.spi.backup.ObjectStore;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.text.Digests;
 
 /**

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.backup.write.ProblemReporter.Step;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.spi.storage.SnapshotContent;
 
 /**
  * The database of the member at one point in time. It holds a read view of the store, and releases it before it harms

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
@@ -14,10 +13,11 @@ import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.storage.DatabaseStore;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.StorageException;
-import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -50,7 +50,7 @@ public final class BboltEngine implements DatabaseEngine {
     }
 
     @Override
-    public StorageEngine on(Disk used) {
+    public DatabaseEngine on(Disk used) {
         return new BboltEngine(used);
     }
 
@@ -65,17 +65,22 @@ public final class BboltEngine implements DatabaseEngine {
     }
 
     @Override
-    public Store open(StoreOptions options) {
-        return openFile(options.directory().resolve(FILE), null, options);
+    public DatabaseStore open(StoreOptions options) {
+        return open(options, Hints.NONE);
     }
 
     @Override
-    public Optional<Store> adopt(Path database, @Nullable Findings findings, StoreOptions options) {
-        return Optional.of(openFile(database, findings instanceof CheckedFile checked ? checked : null, options));
+    public DatabaseStore open(StoreOptions options, Hints hints) {
+        return openFile(options.directory().resolve(FILE), null, options, hints);
+    }
+
+    @Override
+    public DatabaseStore adopt(Path database, @Nullable Findings findings, StoreOptions options, Hints hints) {
+        return openFile(database, findings instanceof CheckedFile checked ? checked : null, options, hints);
     }
 
     /** Opens the file of the directory, which is created if it is missing, or a file that will replace it. */
-    private Store openFile(Path file, @Nullable CheckedFile checked, StoreOptions options) {
+    private DatabaseStore openFile(Path file, @Nullable CheckedFile checked, StoreOptions options, Hints hints) {
         if (disk == null) {
             throw new IllegalStateException("the engine " + ENGINE + " has no disk: call on(disk) before open");
         }
@@ -84,7 +89,7 @@ public final class BboltEngine implements DatabaseEngine {
             if (file.equals(place)) {
                 create(disk, options.directory());
             }
-            return openLocked(disk, file, place, checked, options);
+            return openLocked(disk, file, place, checked, options, hints);
         } catch (DiskLockedException e) {
             throw new StorageException(
                     "cannot open the database " + file
@@ -113,14 +118,15 @@ public final class BboltEngine implements DatabaseEngine {
      *
      * @param place the name of the file in messages
      */
-    static Store openLocked(Disk disk, Path path, Path place, @Nullable CheckedFile checked, StoreOptions options)
+    static DatabaseStore openLocked(
+            Disk disk, Path path, Path place, @Nullable CheckedFile checked, StoreOptions options, Hints hints)
             throws IOException {
         var lock = disk.lock(path);
         @Nullable DiskFile file = null;
-        @Nullable Store store = null;
+        @Nullable DatabaseStore store = null;
         try {
             file = disk.openForWriting(path);
-            store = BboltStore.open(file, place, lock, checked, options);
+            store = BboltStore.open(file, place, lock, checked, options, hints);
             return store;
         } finally {
             if (store == null) {

@@ -12,10 +12,11 @@ import java.util.Set;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.DatabaseView;
+import org.kvorum.api.storage.Hints;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.Hints;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.StoreView;
@@ -34,7 +35,8 @@ public final class BboltFormat implements SnapshotFormat {
         if (Set.copyOf(buckets).size() != buckets.size()) {
             throw new IllegalArgumentException("a bucket is named twice in " + buckets);
         }
-        return view.export(buckets, new WriteBatch()).orElseGet(() -> BboltSnapshot.of(view, List.copyOf(buckets)));
+        return DatabaseView.export(view, buckets, new WriteBatch())
+                .orElseGet(() -> BboltSnapshot.of(view, List.copyOf(buckets)));
     }
 
     @Override
@@ -74,6 +76,6 @@ public final class BboltFormat implements SnapshotFormat {
             throw new NoSuchFileException(file.toString());
         }
         return BboltEngine.openLocked(
-                disk, file, file, null, new StoreOptions(file, cacheBytesMax, false, hints.unread()));
+                disk, file, file, null, new StoreOptions(file, cacheBytesMax, false), hints.unread());
     }
 }

@@ -4,8 +4,8 @@ package org.kvorum.storage.bbolt;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.StoreView;
 
 /** Produces the pages of a view while they are read. */

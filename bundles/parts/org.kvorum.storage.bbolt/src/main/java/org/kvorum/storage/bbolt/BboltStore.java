@@ -11,15 +11,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.storage.BucketSize;
+import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.DatabaseStore;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.BucketSize;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.DatabaseSize;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.ScrubResult;
 import org.kvorum.spi.storage.StorageException;
-import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.StoreView;
 import org.kvorum.spi.storage.WriteBatch;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * An open database. A batch is a transaction of bbolt: new pages are written into free space and synced. Then the older
  * one of the two meta pages is replaced by one that refers to them, and synced too.
  */
-final class BboltStore implements Store {
+final class BboltStore implements DatabaseStore {
     private static final Logger LOG = LoggerFactory.getLogger(BboltStore.class);
 
     /** The operating system caches the file as well, so a part of the allowed memory is enough. */
@@ -95,6 +95,7 @@ final class BboltStore implements Store {
             Path path,
             AutoCloseable lock,
             StoreOptions options,
+            Hints hints,
             PageCache cache,
             PageFile state,
             CheckedFile checked) {
@@ -102,7 +103,7 @@ final class BboltStore implements Store {
         this.path = path;
         this.lock = lock;
         this.fsync = options.fsync();
-        this.hints = options.hints();
+        this.hints = hints;
         this.foundSealed = state.meta().seal() != Meta.NO_SEAL;
         this.sealing = foundSealed;
         this.space = new PageSpace(checked.used(), checked.sums(), checked.pagesRead());
@@ -121,19 +122,25 @@ final class BboltStore implements Store {
      * @param earlier replaces the walk if it is of the same state. Each page is still compared with it when it is read
      */
     static BboltStore open(
-            DiskFile file, Path path, AutoCloseable lock, @Nullable CheckedFile earlier, StoreOptions options)
+            DiskFile file,
+            Path path,
+            AutoCloseable lock,
+            @Nullable CheckedFile earlier,
+            StoreOptions options,
+            Hints hints)
             throws IOException {
         long cached = options.cacheBytesMax() / CACHE_DIVISOR / Layout.PAGE_BYTES;
         var cache = new PageCache((int) Math.min(1 << 24, cached));
         var state = PageFile.open(file, path);
-        var checked = earlier != null && earlier.meta().equals(state.meta()) ? earlier : check(state, options.hints());
+        var checked = earlier != null && earlier.meta().equals(state.meta()) ? earlier : check(state, hints);
         if (state.meta().seal() == Meta.NO_SEAL) {
             LOG.atInfo()
                     .addKeyValue("path", path)
                     .log("the database was last written by etcd or one of its tools, so it has no checksums;"
                             + " computing them from its current content");
         }
-        return new BboltStore(file, path, lock, options, cache, state.verifiedBy(checked.sums(), cache), checked);
+        return new BboltStore(
+                file, path, lock, options, hints, cache, state.verifiedBy(checked.sums(), cache), checked);
     }
 
     /** Uses the hint, if there is one that the seal validates. */

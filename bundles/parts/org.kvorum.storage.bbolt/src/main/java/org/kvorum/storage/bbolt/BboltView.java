@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.storage.DatabaseView;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.StoreCursor;
 import org.kvorum.spi.storage.StoreScan;
-import org.kvorum.spi.storage.StoreView;
 import org.kvorum.spi.storage.WriteBatch;
 
 /** A view of one state of the file. */
-final class BboltView implements StoreView {
+final class BboltView implements DatabaseView {
 
     private final PageFile pages;
     private final OpenViews views;

@@ -4,9 +4,9 @@ package org.kvorum.storage.bbolt;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.BucketSize;
 import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.BucketSize;
 
 /**
  * The result of a {@link TreeReader}. A store takes it over, and changes it.

@@ -4,8 +4,8 @@ package org.kvorum.storage.bbolt;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.spi.storage.Hints;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.BucketSize;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.BucketSize;
 
 /** Reads the root and the tree of each bucket in order, and checks everything that a {@link PageHint} does not know. */
 final class TreeReader {

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.storage.DatabaseStore;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.spi.storage.Bucket;
@@ -247,8 +249,10 @@ final class DatabaseFileTest {
         return Bytes.bigEndian(number);
     }
 
-    private Store open() {
-        return new BboltEngine().on(new SystemEnvironment().disk()).open(new StoreOptions(directory, 0, false));
+    private DatabaseStore open() {
+        return new BboltEngine()
+                .on(new SystemEnvironment().disk())
+                .open(new StoreOptions(directory, 0, false), Hints.NONE);
     }
 
     private Path file() {

@@ -12,11 +12,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.storage.DatabaseView;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.WriteBatch;
@@ -41,7 +42,7 @@ final class PageExportTest {
                         .forEach((name, records) -> records.forEach((key, value) -> expected.put(name, key, value)));
                 var additional = changes(expected, round % 3 * 10);
                 try (var view = store.view()) {
-                    var content = view.export(BUCKETS, additional).orElse(null);
+                    var content = DatabaseView.export(view, BUCKETS, additional).orElse(null);
                     if (content != null) {
                         exported++;
                         var bytes = read(content);
@@ -85,7 +86,8 @@ final class PageExportTest {
                 store.reclaim();
 
                 assertThat(store.diskBytes()).isLessThan(before);
-                var content = view.export(List.of(Bucket.KEY), new WriteBatch()).orElseThrow();
+                var content = DatabaseView.export(view, List.of(Bucket.KEY), new WriteBatch())
+                        .orElseThrow();
                 var bytes = ByteBuffer.allocate((int) content.sizeBytes());
                 content.read(bytes);
                 assertThat(SnapshotFiles.read(bytes.array()).records().equals(model.records()))
@@ -102,7 +104,8 @@ final class PageExportTest {
                     .put(Bucket.KEY, Bytes.utf8("b"), value(400_000)));
             try (var view = store.view();
                     var file = disk.openForWriting(DIRECTORY.resolve(BboltEngine.FILE))) {
-                var content = view.export(BUCKETS, new WriteBatch()).orElseThrow();
+                var content =
+                        DatabaseView.export(view, BUCKETS, new WriteBatch()).orElseThrow();
                 file.write(ByteBuffer.allocate(100), 600_000);
 
                 assertThatThrownBy(() -> read(content)).isInstanceOf(CorruptStoreException.class);
@@ -116,7 +119,7 @@ final class PageExportTest {
             store.write(new WriteBatch().put(Bucket.KEY, Bytes.utf8("a"), value(400_000)));
             store.write(new WriteBatch().put(Bucket.KEY, Bytes.utf8("a"), value(400_000)));
             try (var view = store.view()) {
-                assertThat(view.export(BUCKETS, new WriteBatch())).isEmpty();
+                assertThat(DatabaseView.export(view, BUCKETS, new WriteBatch())).isEmpty();
             }
         }
     }

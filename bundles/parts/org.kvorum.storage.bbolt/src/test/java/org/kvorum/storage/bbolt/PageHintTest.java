@@ -13,11 +13,11 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.WriteBatch;
@@ -139,7 +139,7 @@ final class PageHintTest {
     }
 
     private Store open(Hints used) {
-        return new BboltEngine().on(disk).open(new StoreOptions(DIRECTORY, 1 << 20, true, used));
+        return new BboltEngine().on(disk).open(new StoreOptions(DIRECTORY, 1 << 20, true), used);
     }
 
     private void append(Store store, int count) {

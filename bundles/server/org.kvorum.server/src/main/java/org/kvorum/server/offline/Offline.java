@@ -10,10 +10,10 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.Store;
 
 /**

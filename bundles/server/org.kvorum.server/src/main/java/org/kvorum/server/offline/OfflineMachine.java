@@ -13,6 +13,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.ConfChange;
@@ -30,7 +31,6 @@ import org.kvorum.server.settings.SkippedEntries;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.state.StateMachine;
 import org.kvorum.settings.MemberSettings;
-import org.kvorum.spi.storage.Hints;
 
 /**
  * The state machine of a member and its applier, on the caller's thread. Leases never expire, and no responses are

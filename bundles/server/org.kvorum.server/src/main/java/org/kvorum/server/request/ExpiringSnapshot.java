@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,6 +9,7 @@ import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.StorageState;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.RequestText;
 import org.kvorum.server.cluster.ClusterVersions;
@@ -19,7 +20,6 @@ import org.kvorum.server.state.DatabaseSnapshots;
 import org.kvorum.server.state.Defragmentation;
 import org.kvorum.server.state.EngineSwitch;
 import org.kvorum.server.state.StateMachine;
-import org.kvorum.spi.storage.SnapshotContent;
 
 /** The maintenance requests. */
 public record MaintenanceRequests(

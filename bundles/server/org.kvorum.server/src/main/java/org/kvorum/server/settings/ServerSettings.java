@@ -12,13 +12,13 @@ import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.BackendOptions;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.support.DataFormat;
 import org.kvorum.support.HintFiles;
 

@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.server.state.StateFiles;
-import org.kvorum.spi.storage.Hints;
 
 /**
  * The opened log and store, and the state that was read from them.

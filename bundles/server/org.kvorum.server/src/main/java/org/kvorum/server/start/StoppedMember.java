@@ -13,6 +13,7 @@ import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
@@ -24,7 +25,6 @@ import org.kvorum.server.state.StateFiles;
 import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
 

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.SnapshotContent;
 import org.kvorum.spi.storage.StoreView;
 
 /** Creates snapshots of the whole database, for backups and for members that are far behind. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.DatabaseEngine;
-import org.kvorum.spi.storage.Hints;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
@@ -136,11 +136,13 @@ public final class EngineStores {
      */
     Optional<Named> adopt(Path received, DatabaseEngine.@Nullable Findings findings) {
         return isOfEtcd() && engine instanceof DatabaseEngine database
-                ? database.adopt(
+                ? Optional.of(new Named(
+                        database.adopt(
                                 received,
                                 findings,
-                                new StoreOptions(directoryOfEtcd(), cacheBytesMax, fsync, hints.unread()))
-                        .map(store -> new Named(store, String.valueOf(received.getFileName())))
+                                new StoreOptions(directoryOfEtcd(), cacheBytesMax, fsync),
+                                hints.unread()),
+                        String.valueOf(received.getFileName())))
                 : Optional.empty();
     }
 
@@ -254,7 +256,8 @@ public final class EngineStores {
     }
 
     private Store open(Path directory, Hints used) {
-        return engine.open(new StoreOptions(directory, cacheBytesMax, nativeBytesMax, fsync, used));
+        var options = new StoreOptions(directory, cacheBytesMax, nativeBytesMax, fsync);
+        return engine instanceof DatabaseEngine database ? database.open(options, used) : engine.open(options);
     }
 
     private List<String> filledNewestFirst() throws IOException {

@@ -10,11 +10,11 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.server.settings.ServerSettings;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
 

@@ -16,12 +16,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.storage.BucketSize;
+import org.kvorum.api.storage.DatabaseStore;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.BucketSize;
 import org.kvorum.spi.storage.CorruptStoreException;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.WriteBatch;
@@ -113,14 +114,14 @@ class ReceivedDatabasesTest {
 
         try (var store = received.load(AT).store();
                 var view = store.view()) {
-            assertThat(store.keysSize())
+            assertThat(((DatabaseStore) store).keysSize())
                     .contains(new BucketSize(
                             11, 10L * (Long.BYTES + large.length()) + KEY.length() + VALUE.length(), KEY));
             assertThat(view.get(Bucket.KEY, Bytes.bigEndian(9))).isEqualTo(large);
             assertThatThrownBy(() -> view.get(Bucket.KEY, Bytes.bigEndian(5)))
                     .isInstanceOf(CorruptStoreException.class);
             store.write(new WriteBatch().delete(Bucket.KEY, KEY));
-            assertThat(store.keysSize()).isEmpty();
+            assertThat(((DatabaseStore) store).keysSize()).isEmpty();
         }
     }
 

@@ -40,6 +40,7 @@ import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.watch.WatchCreate;
@@ -68,7 +69,6 @@ import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.spi.storage.Bucket;
-import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
@@ -236,7 +236,7 @@ class SnapshotInstallerTest {
         write(stores.create(20), 20);
         write(
                 DatabaseEngine.on(engine, environment.disk())
-                        .open(new StoreOptions(directory.resolve("snap"), 1 << 20, false, Hints.NONE)),
+                        .open(new StoreOptions(directory.resolve("snap"), 1 << 20, false)),
                 30);
         var newest = stores.openNewest();
         try (var store = newest.store()) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.spi.storage;
+package org.kvorum.api.storage;
 
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
