@@ -475,7 +475,7 @@ public final class Setting<T> {
             "storage-engine",
             "bbolt",
             "Storage engine for a new data directory: bbolt, xodus, memory, or a plugin's engine, such"
-                    + " as rocksdb.");
+                    + " as rocksdb. JetBrains is ending the development of Xodus.");
     public static final Setting<Duration> SCRUB_INTERVAL = duration(
             KVORUM_STORAGE,
             "scrub-interval",

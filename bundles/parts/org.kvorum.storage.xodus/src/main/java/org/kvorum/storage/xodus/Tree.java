@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.xodus;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 import jetbrains.exodus.ArrayByteIterable;
 import jetbrains.exodus.ByteIterable;
-import jetbrains.exodus.FixedLengthByteIterable;
-import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.Transaction;
-import jetbrains.exodus.log.BlockByteIterator;
-import jetbrains.exodus.log.ByteIterableWithAddress;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.CorruptStoreException;
@@ -41,24 +37,20 @@ record Tree(Store records, @Nullable Store pieces) {
     }
 
     @Nullable
-    Bytes get(Transaction transaction, Bytes key, IntFunction<byte[]> arrays) {
+    Bytes get(Transaction transaction, Bytes key) {
         var record = records.get(transaction, iterable(key));
-        return record == null ? null : value(transaction, key, record, arrays);
+        return record == null ? null : value(transaction, key, record);
     }
 
-    /**
-     * Returns the checked value of the key from its record, and from its pieces if it is large.
-     *
-     * @param arrays returns the array for the value, with at least the given length
-     */
-    Bytes value(Transaction transaction, Bytes key, ByteIterable record, IntFunction<byte[]> arrays) {
-        var stored = joined(transaction, key, record, arrays);
-        var value = stored.slice(0, Math.max(0, stored.length() - Integer.BYTES));
-        if (!stored.slice(value.length(), stored.length()).equals(checksum(key, value))) {
+    /** Returns the checked value of the key from its record, and from its pieces if it is large. */
+    Bytes value(Transaction transaction, Bytes key, ByteIterable record) {
+        var stored = joined(transaction, key, record);
+        int length = stored.length - Integer.BYTES;
+        if (length < 0 || ByteBuffer.wrap(stored).getInt(length) != checksum(key, stored, length)) {
             throw new CorruptStoreException(
                     "the checksum of a record in " + records.getEnvironment().getLocation() + " does not match");
         }
-        return value;
+        return Bytes.wrap(stored, 0, length);
     }
 
     /** Checks the number of all records that a cursor has found, because the nodes of a tree have no checksum. */
@@ -70,28 +62,28 @@ record Tree(Store records, @Nullable Store pieces) {
         }
     }
 
-    private static Bytes checksum(Bytes key, Bytes value) {
+    private static int checksum(Bytes key, byte[] value, int length) {
         var crc = new CRC32C();
-        crc.update(key.backingArray(), key.backingOffset(), key.length());
-        crc.update(value.backingArray(), value.backingOffset(), value.length());
-        return Bytes.bigEndian(crc.getValue()).slice(Integer.BYTES, Long.BYTES);
+        crc.update(key.toByteArray());
+        crc.update(value, 0, length);
+        return (int) crc.getValue();
     }
 
-    private Bytes joined(Transaction transaction, Bytes key, ByteIterable record, IntFunction<byte[]> arrays) {
+    private byte[] joined(Transaction transaction, Bytes key, ByteIterable record) {
         var others = pieces;
         int length = record.getLength() == PIECE_BYTES ? lengthInPieces(transaction, key) : 0;
         if (others == null || length == 0) {
-            var value = arrays.apply(record.getLength());
-            copy(record, value, 0);
-            return Bytes.wrap(value, 0, record.getLength());
+            var array = record.getBytesUnsafe();
+            // A longer array is a page of the cache.
+            return array.length == record.getLength() ? array : Arrays.copyOf(array, record.getLength());
         }
         var value = new byte[length];
         var piece = record;
         for (int number = 1; ; number++) {
             int start = (number - 1) * PIECE_BYTES;
-            copy(piece, value, start);
+            System.arraycopy(piece.getBytesUnsafe(), 0, value, start, piece.getLength());
             if (length - start <= PIECE_BYTES) {
-                return Bytes.wrap(value);
+                return value;
             }
             piece = others.get(transaction, pieceKey(number, key));
             if (piece == null) {
@@ -101,45 +93,24 @@ record Tree(Store records, @Nullable Store pieces) {
         }
     }
 
-    /**
-     * Copies a record from the cache. {@link ByteIterable#getBytesUnsafe} would allocate another array, and fill it
-     * byte by byte if the record is on several pages.
-     */
-    private void copy(ByteIterable record, byte[] target, int start) {
-        int length = record.getLength();
-        if (record instanceof FixedLengthByteIterable part
-                && part.getSource() instanceof ByteIterableWithAddress node) {
-            var log = ((EnvironmentImpl) records.getEnvironment()).getLog();
-            long address = node.getDataAddress() + part.getOffset();
-            for (int done = 0; done < length; ) {
-                int offset = (int) ((address + done) % log.getCachePageSize());
-                int count = Math.min(length - done, log.getCachePageSize() - offset);
-                System.arraycopy(log.getCachedPage(address + done - offset), offset, target, start + done, count);
-                done += count;
-            }
-        } else if (record.iterator() instanceof BlockByteIterator page) {
-            page.nextBytes(target, start, length);
-        } else {
-            System.arraycopy(record.getBytesUnsafe(), 0, target, start, length);
-        }
-    }
-
     /** Puts a record. For a value larger than a piece, the tree must have a second tree for pieces. */
     void put(Transaction transaction, Bytes key, Bytes plain) {
-        var value = plain.concat(checksum(key, plain));
+        int length = plain.length() + Integer.BYTES;
+        var value = new byte[length];
+        plain.copyTo(value, 0);
+        ByteBuffer.wrap(value).putInt(plain.length(), checksum(key, value, plain.length()));
         deletePieces(transaction, key);
-        int length = value.length();
         if (length <= PIECE_BYTES || pieces == null) {
-            records.put(transaction, iterable(key), iterable(value));
+            records.put(transaction, iterable(key), new ArrayByteIterable(value));
             return;
         }
-        records.put(transaction, iterable(key), iterable(value.slice(0, PIECE_BYTES)));
+        records.put(transaction, iterable(key), new ArrayByteIterable(value, PIECE_BYTES));
         pieces.put(transaction, pieceKey(0, key), iterable(Bytes.bigEndian(length)));
         int last = (length - 1) / PIECE_BYTES;
         for (int number = 1; number <= last; number++) {
             int start = number * PIECE_BYTES;
             int end = number < last ? start + PIECE_BYTES : length;
-            pieces.put(transaction, pieceKey(number, key), iterable(value.slice(start, end)));
+            pieces.put(transaction, pieceKey(number, key), iterable(Bytes.wrap(value, start, end - start)));
         }
     }
 
@@ -172,8 +143,6 @@ record Tree(Store records, @Nullable Store pieces) {
     }
 
     static ByteIterable iterable(Bytes bytes) {
-        return bytes.backingOffset() == 0
-                ? new ArrayByteIterable(bytes.backingArray(), bytes.length())
-                : new ArrayByteIterable(bytes.toByteArray());
+        return new ArrayByteIterable(bytes.toByteArray());
     }
 }

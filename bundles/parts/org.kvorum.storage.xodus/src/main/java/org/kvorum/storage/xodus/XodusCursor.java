@@ -62,7 +62,7 @@ final class XodusCursor implements StoreCursor {
     @Override
     public Bytes value() {
         try {
-            return tree.value(transaction, key, cursor.getValue(), byte[]::new);
+            return tree.value(transaction, key, cursor.getValue());
         } catch (RuntimeException e) {
             throw store.failure("read", e);
         }

@@ -27,7 +27,10 @@ import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreView;
 import org.kvorum.spi.storage.WriteBatch;
 
-/** An open Xodus environment, with one store for each bucket. */
+/**
+ * An open Xodus environment, with one store for each bucket. Reads and writes use only its public API. That API cannot
+ * bypass the cache or clean a given file, so the scrub and the management of space use {@link EnvironmentImpl}.
+ */
 final class XodusStore implements Store {
     /** Files with less garbage than one part of this many are not rewritten. */
     private static final int WASTE_PARTS = 10;

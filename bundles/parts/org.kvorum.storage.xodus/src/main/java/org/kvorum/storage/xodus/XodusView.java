@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.xodus;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.IntFunction;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
@@ -54,19 +52,7 @@ final class XodusView implements StoreView {
 
     @Override
     public @Nullable Bytes get(Bucket bucket, Bytes key) {
-        return get(bucket, key, byte[]::new);
-    }
 
-    @Override
-    public void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
-        var array = new ReusedArray();
-        for (int i = 0; i < keys.size(); i++) {
-            var value = get(bucket, keys.get(i), array);
-            receiver.accept(i, value == null ? null : value.asByteBuffer());
-        }
-    }
-
-    private @Nullable Bytes get(Bucket bucket, Bytes key, IntFunction<byte[]> arrays) {
         var tree = trees.get(bucket);
         if (tree == null) {
             return null;
@@ -74,7 +60,7 @@ final class XodusView implements StoreView {
         Transaction transaction = null;
         try {
             transaction = borrow();
-            var value = tree.get(transaction, key, arrays);
+            var value = tree.get(transaction, key);
             giveBack(transaction);
             return value;
         } catch (RuntimeException e) {
@@ -138,18 +124,5 @@ final class XodusView implements StoreView {
             }
         }
         transaction.abort();
-    }
-
-    /** Returns the same array as long as it is large enough. */
-    private static final class ReusedArray implements IntFunction<byte[]> {
-        private byte[] array = {};
-
-        @Override
-        public byte[] apply(int length) {
-            if (array.length < length) {
-                array = new byte[length];
-            }
-            return array;
-        }
     }
 }
