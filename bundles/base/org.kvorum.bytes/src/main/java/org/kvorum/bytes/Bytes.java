@@ -19,6 +19,7 @@ public final class Bytes implements Comparable<Bytes> {
     /** The empty string. */
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
+    // org.kvorum.bytes.wire.Backing finds the first two fields by name.
     private final byte[] array;
     private final int offset;
     private final int length;
@@ -123,7 +124,7 @@ public final class Bytes implements Comparable<Bytes> {
         System.arraycopy(array, offset, target, targetOffset, length);
     }
 
-    /** Writes all bytes to the stream. */
+    /** Writes all bytes to the stream without a copy; the stream must not change the array that it receives. */
     public void writeTo(OutputStream out) throws IOException {
         out.write(array, offset, length);
     }
@@ -131,18 +132,6 @@ public final class Bytes implements Comparable<Bytes> {
     /** Returns a read-only buffer over the bytes, without copying. */
     public ByteBuffer asByteBuffer() {
         return ByteBuffer.wrap(array, offset, length).slice().asReadOnlyBuffer();
-    }
-
-    /**
-     * Returns the array that holds the bytes, for code that passes them on without a copy; it must never be written to.
-     */
-    public byte[] backingArray() {
-        return array;
-    }
-
-    /** Returns where in {@link #backingArray()} the bytes begin. */
-    public int backingOffset() {
-        return offset;
     }
 
     /** Returns the bytes as text; malformed UTF-8 is replaced. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.kvorum.bytes.wire.Backing;
 
 class BytesTest {
     @Test
@@ -19,7 +20,7 @@ class BytesTest {
         var whole = Bytes.utf8("consensus");
         var part = whole.slice(3, 6);
         assertThat(part).isEqualTo(Bytes.utf8("sen")).hasSameHashCodeAs(Bytes.utf8("sen"));
-        assertThat(part.compact().backingArray()).hasSize(3);
+        assertThat(Backing.array(part.compact())).hasSize(3);
         assertThat(part.concat(Bytes.utf8("!"))).isEqualTo(Bytes.utf8("sen!"));
         assertThat(whole.startsWith(Bytes.utf8("con"))).isTrue();
         assertThat(part.startsWith(whole)).isFalse();

@@ -4,6 +4,7 @@ package org.kvorum.raft;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 
 /**
  * One entry of the replicated log ({@code raftpb.Entry}).
@@ -33,8 +34,8 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
         // Each initial member encodes the entries of the first term by itself.
         int end = term == 1 ? 0 : Math.min(END_BYTES, data.length());
         var crc = new CRC32C();
-        crc.update(data.backingArray(), data.backingOffset(), end);
-        crc.update(data.backingArray(), data.backingOffset() + data.length() - end, end);
+        crc.update(Backing.array(data), Backing.offset(data), end);
+        crc.update(Backing.array(data), Backing.offset(data) + data.length() - end, end);
         return (int) crc.getValue();
     }
 

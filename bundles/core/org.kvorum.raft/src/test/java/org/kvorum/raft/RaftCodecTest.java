@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.bytes.wire.WireWriter;
 
@@ -39,7 +40,7 @@ class RaftCodecTest {
         var encoded = RaftCodec.encode(Entry.normal(2, 300, Bytes.utf8("hi")));
         var entry = RaftCodec.decodeEntry(encoded);
         assertThat(entry).isEqualTo(Entry.normal(2, 300, Bytes.utf8("hi")));
-        assertThat(entry.data().backingArray()).isSameAs(encoded.backingArray());
+        assertThat(Backing.array(entry.data())).isSameAs(Backing.array(encoded));
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
@@ -120,7 +121,7 @@ public final class BlockingRpc {
     /** Parses a response. */
     public static <A> A parse(Parser<A> parser, Bytes message) {
         try {
-            return parser.parseFrom(message.backingArray(), message.backingOffset(), message.length());
+            return parser.parseFrom(Backing.array(message), Backing.offset(message), message.length());
         } catch (InvalidProtocolBufferException malformed) {
             throw new KvorumException(StatusCode.INTERNAL, "the response is malformed: " + malformed.getMessage());
         }

@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 
 /**
  * A node of the index. It belongs to the edit that created it, and its keys never change once that edit is published;
@@ -43,7 +44,7 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     private int prefix;
 
     /** A key with the common prefix. It may have been removed from the node since. */
-    private byte[] sample = Bytes.EMPTY.backingArray();
+    private byte[] sample = Backing.array(Bytes.EMPTY);
 
     /** The heads of the keys: the four bytes after the prefix, as numbers in the same order. */
     private int[] heads;
@@ -119,8 +120,8 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
         if (high < low) {
             return -1 - low;
         }
-        var array = key.backingArray();
-        int begin = key.backingOffset();
+        var array = Backing.array(key);
+        int begin = Backing.offset(key);
         int end = begin + key.length();
         int start = begin + prefix;
         int side = Arrays.compareUnsigned(array, begin, Math.min(start, end), sample, 0, prefix);
@@ -203,9 +204,9 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
 
     private static int compare(Bytes left, byte[] right) {
         return Arrays.compareUnsigned(
-                left.backingArray(),
-                left.backingOffset(),
-                left.backingOffset() + left.length(),
+                Backing.array(left),
+                Backing.offset(left),
+                Backing.offset(left) + left.length(),
                 right,
                 0,
                 right.length);

@@ -5,6 +5,7 @@ import static org.kvorum.bytes.wire.WireReader.BYTES;
 import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.KeyValue;
@@ -53,7 +54,7 @@ final class RecordCodec {
         at = varint(array, at, 2, entry.create());
         at = varint(array, at, 3, entry.mod());
         at = varint(array, at, 4, entry.version());
-        at = bytes(array, at, VALUE, value.backingArray(), value.backingOffset(), value.length());
+        at = bytes(array, at, VALUE, Backing.array(value), Backing.offset(value), value.length());
         at = varint(array, at, LEASE, lease);
         assert at == array.length;
         return new EncodedPut(Bytes.wrap(array, prefix, length), Bytes.wrap(array));

@@ -4,6 +4,7 @@ package org.kvorum.mvcc;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.spi.storage.Bucket;
 
 /**
@@ -63,6 +64,6 @@ final class RecordHasher {
     }
 
     private void feed(Bytes bytes) {
-        crc.update(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+        crc.update(Backing.array(bytes), Backing.offset(bytes), bytes.length());
     }
 }

@@ -8,6 +8,7 @@ import java.util.zip.CRC32C;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.StoreView;
 
@@ -103,6 +104,6 @@ final class StoreHashes {
     }
 
     private static void feed(CRC32C crc, Bytes bytes) {
-        crc.update(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+        crc.update(Backing.array(bytes), Backing.offset(bytes), bytes.length());
     }
 }

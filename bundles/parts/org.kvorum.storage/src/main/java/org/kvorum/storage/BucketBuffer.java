@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.spi.storage.Bucket;
 
 /**
@@ -145,7 +146,7 @@ final class BucketBuffer {
     /** Returns the first eight bytes as a number with the same order. */
     private static long prefix(Bytes key) {
         if (key.length() >= Long.BYTES) {
-            return (long) LONG.get(key.backingArray(), key.backingOffset()) ^ Long.MIN_VALUE;
+            return (long) LONG.get(Backing.array(key), Backing.offset(key)) ^ Long.MIN_VALUE;
         }
         long prefix = 0;
         for (int i = 0; i < key.length(); i++) {

@@ -4,6 +4,7 @@ package org.kvorum.wal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftCodec;
@@ -49,7 +50,7 @@ final class FrameEncoder {
     @SuppressWarnings("EnumOrdinal") // the constants are in the order of their numbers on disk
     private void record(RecordType type, Bytes rest, WireWriter start) {
         crc.update(start.backingArray(), 0, start.length());
-        crc.update(rest.backingArray(), rest.backingOffset(), rest.length());
+        crc.update(Backing.array(rest), Backing.offset(rest), rest.length());
         int dataBytes = start.length() + rest.length();
         head.clear().varintPresent(TYPE, type.ordinal()).varintPresent(CRC, Integer.toUnsignedLong(crc.value()));
         if (dataBytes > 0) {
@@ -61,7 +62,7 @@ final class FrameEncoder {
         frames.putLong(Frame.lengthField(recordBytes))
                 .put(head.backingArray(), 0, head.length())
                 .put(start.backingArray(), 0, start.length())
-                .put(rest.backingArray(), rest.backingOffset(), rest.length())
+                .put(Backing.array(rest), Backing.offset(rest), rest.length())
                 .put(PADDING, 0, pad);
         assert frames.position() % Frame.LENGTH_BYTES == 0;
     }

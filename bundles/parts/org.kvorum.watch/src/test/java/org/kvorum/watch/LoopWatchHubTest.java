@@ -18,6 +18,7 @@ import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireReader;
 
 final class LoopWatchHubTest {
@@ -91,7 +92,7 @@ final class LoopWatchHubTest {
                 .create(WatchCreate.of(KeyRange.single(Bytes.wrap(new byte[1 << 20], 5, 3)), 0, Caller.process()));
         come();
 
-        assertThat(checked.get(checked.size() - 1).key().backingArray()).hasSize(3);
+        assertThat(Backing.array(checked.get(checked.size() - 1).key())).hasSize(3);
     }
 
     /** Each watcher gets other events, so a list for each would have 2 million elements. */

@@ -23,7 +23,7 @@ public final class Castagnoli {
      * Returns the checksum after {@code data}, where {@code crc} is the checksum of all earlier data (0 at the start).
      */
     public static int update(int crc, Bytes data) {
-        return update(crc, data.backingArray(), data.backingOffset(), data.length());
+        return update(crc, Backing.array(data), Backing.offset(data), data.length());
     }
 
     /**

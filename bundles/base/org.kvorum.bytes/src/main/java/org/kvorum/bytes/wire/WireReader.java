@@ -68,8 +68,8 @@ public final class WireReader {
 
     /** Creates a reader at the start of the message. */
     public WireReader(Bytes message) {
-        this.array = message.backingArray();
-        this.base = message.backingOffset();
+        this.array = Backing.array(message);
+        this.base = Backing.offset(message);
         this.end = base + message.length();
         this.position = base;
     }
@@ -187,7 +187,7 @@ public final class WireReader {
             try {
                 StandardCharsets.UTF_8
                         .newDecoder()
-                        .decode(ByteBuffer.wrap(array, bytes.backingOffset(), bytes.length()));
+                        .decode(ByteBuffer.wrap(array, Backing.offset(bytes), bytes.length()));
             } catch (CharacterCodingException e) {
                 throw new WireFormatException(located("field " + field() + " is not UTF-8"), e);
             }
@@ -209,7 +209,7 @@ public final class WireReader {
         // Messages merge by concatenation, if each is complete by itself.
         check(part);
         var joined = parts;
-        if (joined == null || joined.backingArray() != earlier.backingArray() || joined.length() != earlier.length()) {
+        if (joined == null || joined.backingArray() != Backing.array(earlier) || joined.length() != earlier.length()) {
             check(earlier);
             joined = new WireWriter(earlier.length() + part.length()).raw(earlier);
             parts = joined;

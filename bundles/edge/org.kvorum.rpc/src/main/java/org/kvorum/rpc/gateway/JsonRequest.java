@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireWriter;
 
 /**
@@ -38,7 +39,7 @@ final class JsonRequest {
 
     private JsonRequest(Bytes json) {
         in = new JsonReader(new InputStreamReader(
-                new ByteArrayInputStream(json.backingArray(), json.backingOffset(), json.length()),
+                new ByteArrayInputStream(Backing.array(json), Backing.offset(json), json.length()),
                 StandardCharsets.UTF_8));
         in.setStrictness(Strictness.LENIENT);
         in.setNestingLimit(NESTING_MAX);

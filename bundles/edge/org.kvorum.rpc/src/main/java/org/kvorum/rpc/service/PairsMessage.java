@@ -7,6 +7,7 @@ import java.util.List;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireWriter;
 
 /**
@@ -139,7 +140,7 @@ final class PairsMessage implements LargeMessage {
                 if (target.remaining() < bytes.length()) {
                     return;
                 }
-                target.put(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+                target.put(Backing.array(bytes), Backing.offset(bytes), bytes.length());
             }
         }
     }

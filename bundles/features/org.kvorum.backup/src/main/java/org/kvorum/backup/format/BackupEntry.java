@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import org.kvorum.api.backup.Position;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
@@ -57,7 +58,7 @@ public record BackupEntry(Entry entry, long revision, long millis, long earliest
         if (isLate()) {
             out.putLong(earliestMillis);
         }
-        out.put(data.backingArray(), data.backingOffset(), data.length());
+        out.put(Backing.array(data), Backing.offset(data), data.length());
     }
 
     /** A reader of the backup must not be able to log in to the running cluster. */

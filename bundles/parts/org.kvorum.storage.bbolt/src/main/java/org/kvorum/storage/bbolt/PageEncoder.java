@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 
 /** Encodes leaf and branch pages. */
 final class PageEncoder {
@@ -81,7 +82,7 @@ final class PageEncoder {
     }
 
     private static void put(ByteBuffer page, Bytes bytes) {
-        page.put(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+        page.put(Backing.array(bytes), Backing.offset(bytes), bytes.length());
     }
 
     /** Writes the header and the table of the elements; the caller appends the keys and values in the same order. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 
 /**
  * A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order.
@@ -40,7 +41,7 @@ final class TreePage {
             // the count is the upper half of the same four bytes
             long flagsAndCount = unsigned(page, Layout.FLAGS_AT);
             return new Header(
-                    (long) LONG.get(page.backingArray(), page.backingOffset()),
+                    (long) LONG.get(Backing.array(page), Backing.offset(page)),
                     (int) flagsAndCount & 0xffff,
                     (int) (flagsAndCount >>> Short.SIZE),
                     unsigned(page, Layout.OVERFLOW_AT));
@@ -68,8 +69,8 @@ final class TreePage {
 
     private TreePage(Bytes bytes, Header header, @Nullable PageBuffer buffer) {
         this.buffer = buffer;
-        this.array = bytes.backingArray();
-        this.offset = bytes.backingOffset();
+        this.array = Backing.array(bytes);
+        this.offset = Backing.offset(bytes);
         this.id = header.id();
         this.leaf = header.flags() == Layout.LEAF;
         this.count = header.count();
@@ -84,7 +85,7 @@ final class TreePage {
     /** Reads a number of four bytes. A view from {@link #numbers} would cost more than all checks of a page. */
     private static long unsigned(Bytes page, int at) {
         Objects.checkIndex(at + Integer.BYTES - 1, page.length());
-        return Integer.toUnsignedLong((int) INT.get(page.backingArray(), page.backingOffset() + at));
+        return Integer.toUnsignedLong((int) INT.get(Backing.array(page), Backing.offset(page) + at));
     }
 
     /**
@@ -245,7 +246,7 @@ final class TreePage {
 
     /** Compares a key of the page with another one. */
     int compareKey(int index, Bytes key) {
-        return compare(array, keyStart(index), keySize(index), key.backingArray(), key.backingOffset(), key.length());
+        return compare(array, keyStart(index), keySize(index), Backing.array(key), Backing.offset(key), key.length());
     }
 
     private int keyStart(int index) {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
@@ -30,10 +31,7 @@ final class MemoryStore implements Store {
             var value = write.value();
             var changed = value == null
                     ? edit.delete(root, write.key())
-                    : edit.put(
-                            root,
-                            write.key().compact().backingArray(),
-                            value.compact().backingArray());
+                    : edit.put(root, Backing.array(write.key().compact()), Backing.array(value.compact()));
             if (changed == null) {
                 trees.remove(write.bucket());
             } else if (changed != root) {

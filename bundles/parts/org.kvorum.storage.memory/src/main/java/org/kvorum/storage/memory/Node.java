@@ -4,6 +4,7 @@ package org.kvorum.storage.memory;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 
 /**
  * A node of a tree. A leaf has keys, and their values in {@code slots}. An inner node has children in {@code slots},
@@ -100,7 +101,7 @@ final class Node {
     }
 
     static int compare(byte[] key, Bytes other) {
-        int offset = other.backingOffset();
-        return Arrays.compareUnsigned(key, 0, key.length, other.backingArray(), offset, offset + other.length());
+        int offset = Backing.offset(other);
+        return Arrays.compareUnsigned(key, 0, key.length, Backing.array(other), offset, offset + other.length());
     }
 }

@@ -61,20 +61,17 @@ final class Database implements AutoCloseable {
 
     /** Returns the key of a record in its column family. */
     static byte[] key(Bucket bucket, Bytes key) {
-        return array(
-                bucket.equals(Bucket.KEY)
+        return (bucket.equals(Bucket.KEY)
                         ? key
-                        : Bytes.utf8(bucket.name() + '\0').concat(key));
+                        : Bytes.utf8(bucket.name() + '\0').concat(key))
+                .toByteArray();
     }
 
     /** Returns the first key after all records of the bucket; {@code null} if it has its column family alone. */
     static byte @Nullable [] end(Bucket bucket) {
-        return bucket.equals(Bucket.KEY) ? null : array(Bytes.utf8(bucket.name() + '\1'));
-    }
-
-    /** Returns the bytes as a whole array, which must not be changed. */
-    static byte[] array(Bytes bytes) {
-        return bytes.backingArray().length == bytes.length() ? bytes.backingArray() : bytes.toByteArray();
+        return bucket.equals(Bucket.KEY)
+                ? null
+                : Bytes.utf8(bucket.name() + '\1').toByteArray();
     }
 
     /** Writes the write buffers to table files, so that the write-ahead log is not needed any more. Blocks. */

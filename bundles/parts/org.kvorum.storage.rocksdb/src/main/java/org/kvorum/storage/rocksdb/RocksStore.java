@@ -3,6 +3,7 @@ package org.kvorum.storage.rocksdb;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -30,6 +31,9 @@ final class RocksStore implements Store {
     private final Gate gate;
     private final WriteOptions writing;
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
+
+    /** The writer's record, up to the default request limit. JNI would copy an array a second time. */
+    private final ByteBuffer staging = ByteBuffer.allocateDirect(1600 << 10);
 
     /** Used by the writer only. */
     private @Nullable FullCompaction compaction;
@@ -82,8 +86,11 @@ final class RocksStore implements Store {
         var value = write.value();
         if (value == null) {
             batch.delete(family, key);
+        } else if (key.length + value.length() <= staging.capacity()) {
+            staging.clear().put(key).put(value.asByteBuffer());
+            batch.put(family, staging.slice(0, key.length), staging.slice(key.length, value.length()));
         } else {
-            batch.put(family, key, Database.array(value));
+            batch.put(family, key, value.toByteArray());
         }
     }
 

@@ -3,6 +3,7 @@ package org.kvorum.transport.codec;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
@@ -67,7 +68,7 @@ final class AppendEncoder implements StreamEncoder {
             assert size == RaftCodec.entrySize(entry) : size;
             out.writeLong(size)
                     .writeBytes(scratch.backingArray(), 0, scratch.length())
-                    .writeBytes(data.backingArray(), data.backingOffset(), data.length());
+                    .writeBytes(Backing.array(data), Backing.offset(data), data.length());
         }
     }
 }

@@ -3,6 +3,7 @@ package org.kvorum.transport.codec;
 
 import io.netty.buffer.ByteBuf;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 
@@ -23,7 +24,7 @@ final class MessageEncoder implements StreamEncoder {
 
     static void write(Message message, ByteBuf out) {
         var bytes = RaftCodec.encode(message);
-        out.writeLong(bytes.length()).writeBytes(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+        out.writeLong(bytes.length()).writeBytes(Backing.array(bytes), Backing.offset(bytes), bytes.length());
     }
 
     static boolean isLinkHeartbeat(Message message) {

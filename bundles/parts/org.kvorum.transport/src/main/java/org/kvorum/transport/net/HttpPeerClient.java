@@ -35,6 +35,7 @@ import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
@@ -383,7 +384,7 @@ public final class HttpPeerClient implements PeerClient {
                 HttpVersion.HTTP_1_1,
                 method,
                 path,
-                Unpooled.wrappedBuffer(body.backingArray(), body.backingOffset(), body.length()));
+                Unpooled.wrappedBuffer(Backing.array(body), Backing.offset(body), body.length()));
     }
 
     private static void expectOk(HttpReply reply) {

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import org.kvorum.api.transport.SendFailure;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.UnexpectedErrors;
@@ -70,7 +71,7 @@ final class Pipeline {
                 HttpVersion.HTTP_1_1,
                 HttpMethod.POST,
                 "/raft",
-                Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
+                Unpooled.wrappedBuffer(Backing.array(bytes), Backing.offset(bytes), bytes.length()));
         local.headers().stamp(request.headers());
         request.headers().set(PeerHeaders.BOUND_PROPOSALS, "1");
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.FailedWrites;
@@ -135,7 +136,7 @@ final class SnapshotRequest {
                 .alloc()
                 .buffer(Long.BYTES + bytes.length())
                 .writeLong(bytes.length())
-                .writeBytes(bytes.backingArray(), bytes.backingOffset(), bytes.length()))));
+                .writeBytes(Backing.array(bytes), Backing.offset(bytes), bytes.length()))));
     }
 
     /** Reads the next piece if there is one, and if the connection has space for it. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
@@ -61,7 +62,7 @@ final class SnapshotReceiver implements HttpBody {
 
     @Override
     public void part(Bytes bytes) {
-        receive(Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
+        receive(Unpooled.wrappedBuffer(Backing.array(bytes), Backing.offset(bytes), bytes.length()));
     }
 
     @Override

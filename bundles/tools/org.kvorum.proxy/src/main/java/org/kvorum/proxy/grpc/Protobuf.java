@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyAccess;
@@ -56,7 +57,7 @@ final class Protobuf {
         try {
             return (M) prototype
                     .getParserForType()
-                    .parseFrom(message.backingArray(), message.backingOffset(), message.length());
+                    .parseFrom(Backing.array(message), Backing.offset(message), message.length());
         } catch (InvalidProtocolBufferException e) {
             throw new RpcException(StatusCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.frames.FrameOutput;
 import org.kvorum.frames.Frames;
 import org.kvorum.frames.Http2Error;
@@ -236,7 +237,7 @@ final class Http2Streams {
                 int count = (int) Math.min(
                         Math.min(window, stream.sendWindow), Math.min(data.length(), Frames.DEFAULT_FRAME_BYTES_MAX));
                 out.frame(count, Frames.DATA, 0, stream.id);
-                out.bytes(data.backingArray(), data.backingOffset(), count);
+                out.bytes(Backing.array(data), Backing.offset(data), count);
                 window -= count;
                 stream.sendWindow -= count;
                 if (count < data.length()) {

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.client.rpc.Messages;
 
 class EntryMemoryTest {
@@ -20,7 +21,7 @@ class EntryMemoryTest {
         var entry = Messages.entry(encoded.concat(encoded).slice(0, encoded.length()));
 
         assertThat(entry).isEqualTo(sent);
-        assertThat(entry.key().backingArray().length).isEqualTo(3);
-        assertThat(entry.value().backingArray().length).isEqualTo(valueBytes);
+        assertThat(Backing.array(entry.key()).length).isEqualTo(3);
+        assertThat(Backing.array(entry.value()).length).isEqualTo(valueBytes);
     }
 }

@@ -2,6 +2,7 @@
 package org.kvorum.http.call;
 
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Receives what happens to a call. Called on the event loop of the connection; must not block. */
@@ -27,7 +28,7 @@ public interface CallEvents {
 
     /** Returns how much memory a message needs when the receiver has decoded it, approximately. */
     default long decodedBytes(Bytes message) {
-        return message.backingArray().length;
+        return Backing.array(message).length;
     }
 
     /** Returns how much memory the receiver uses for messages that belong together and are not complete. */

@@ -9,6 +9,7 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -69,6 +70,6 @@ public interface Interceptor {
 
     /** Returns how much memory a request needs when it is decoded, approximately. */
     default long decodedBytes(MountedMethod method, Bytes request) {
-        return request.backingArray().length;
+        return Backing.array(request).length;
     }
 }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 
 /** A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. */
 final class OutboundItem {
@@ -144,7 +145,7 @@ final class OutboundItem {
     private void copy(GatheringOutput out, Bytes part, int partStart, int end) {
         int count = Math.min(end, partStart + part.length()) - written;
         if (count > 0) {
-            out.append(part.backingArray(), part.backingOffset() + written - partStart, count);
+            out.append(Backing.array(part), Backing.offset(part) + written - partStart, count);
             written += count;
         }
     }

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.sockets.AddressText;
 import org.kvorum.sockets.UnexpectedErrors;
@@ -214,7 +215,7 @@ public final class HttpExchange {
 
     /** Responds. An empty body may have no content type. */
     public void respond(int status, String contentType, Bytes body) {
-        var content = Unpooled.wrappedBuffer(body.backingArray(), body.backingOffset(), body.length());
+        var content = Unpooled.wrappedBuffer(Backing.array(body), Backing.offset(body), body.length());
         var response = new DefaultFullHttpResponse(version(), HttpResponseStatus.valueOf(status), content);
         prepare(response, contentType);
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length());
@@ -248,7 +249,7 @@ public final class HttpExchange {
 
     /** Sends a part immediately. */
     public void part(Bytes bytes) {
-        var content = Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length());
+        var content = Unpooled.wrappedBuffer(Backing.array(bytes), Backing.offset(bytes), bytes.length());
         output.write(new DefaultHttpContent(isHead() ? Unpooled.EMPTY_BUFFER : content));
     }
 

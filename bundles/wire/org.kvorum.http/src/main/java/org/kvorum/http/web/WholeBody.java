@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 
 /** Collects a body up to a limit and passes it on in one piece, or rejects it with a reason. */
 final class WholeBody implements HttpBody {
@@ -27,7 +28,7 @@ final class WholeBody implements HttpBody {
 
     @Override
     public void part(Bytes bytes) {
-        receive(Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
+        receive(Unpooled.wrappedBuffer(Backing.array(bytes), Backing.offset(bytes), bytes.length()));
     }
 
     @Override
