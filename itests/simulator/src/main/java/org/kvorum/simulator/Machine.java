@@ -37,7 +37,6 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
 import org.kvorum.backup.Backups;
-import org.kvorum.backup.file.FileTarget;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.concurrent.Futures;
@@ -708,8 +707,7 @@ final class Machine {
                         new BackendMembershipFactory(),
                         RepairRules.checked(run, network, this, run.sabotage.onRepair(new AutoRepairFactory())),
                         Restores.checked(run, run.sabotage.on(new Backups())),
-                        run.target.seenBy(this),
-                        new FileTarget())));
+                        run.target.seenBy(this))));
         return run.sabotage.on(parts, name);
     }
 

@@ -10,6 +10,7 @@ import java.net.URL;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -104,12 +105,6 @@ final class SimMount implements Sabotage {
     }
 
     private static BackupTarget target(Disk disk) {
-        return wrap(BackupTarget.class, new FileTarget(), (method, arguments, call) -> {
-            if (method.equals("open") && arguments[1] instanceof Environment own) {
-                arguments[1] = wrap(
-                        Environment.class, own, (name, given, inner) -> name.equals("disk") ? disk : inner.with(given));
-            }
-            return call.with(arguments);
-        });
+        return new FileTarget(disk, new HashSet<>());
     }
 }

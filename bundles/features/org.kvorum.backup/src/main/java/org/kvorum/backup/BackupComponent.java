@@ -4,14 +4,11 @@ package org.kvorum.backup;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
-import org.kvorum.api.backup.BackupException;
-import org.kvorum.api.backup.BackupRepository;
-import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.MemberExtensionFactory;
-import org.kvorum.api.offline.OfflineTools;
-import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.backup.file.FileTarget;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.backup.BackupTarget;
@@ -77,30 +74,14 @@ public final class BackupComponent extends Backups {
     }
 
     private List<String> schemes() {
-        return targets.stream().map(TrackedTarget::scheme).sorted().toList();
+        return Stream.concat(targets.stream().map(TrackedTarget::scheme), Stream.of(FileTarget.FILE))
+                .sorted()
+                .toList();
     }
 
     @Override
-    public MemberExtension open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics) {
-        return super.open(settings, new WithTargets(parts, targets), tools, metrics);
-    }
-
-    @Override
-    public BackupRepository read(String url, String identityFile, PartSource parts, OfflineTools tools)
-            throws BackupException {
-        return super.read(url, identityFile, new WithTargets(parts, targets), tools);
-    }
-
-    private record WithTargets(PartSource others, List<TrackedTarget> targets) implements PartSource {
-        @Override
-        public <T> T part(Class<T> type) {
-            return others.part(type);
-        }
-
-        @Override
-        public <T> List<T> parts(Class<T> type) {
-            return type == BackupTarget.class ? targets.stream().map(type::cast).toList() : others.parts(type);
-        }
+    List<BackupTarget> plugins(PartSource parts) {
+        return List.copyOf(targets);
     }
 
     private final class Targets extends ServiceTracker<BackupTarget, TrackedTarget> {

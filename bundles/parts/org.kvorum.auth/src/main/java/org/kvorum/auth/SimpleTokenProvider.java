@@ -3,7 +3,6 @@ package org.kvorum.auth;
 
 import java.time.Duration;
 import java.util.Map;
-import org.kvorum.api.env.Environment;
 import org.kvorum.spi.PluginContext;
 import org.kvorum.spi.auth.TokenProvider;
 import org.kvorum.spi.auth.Tokens;
@@ -25,7 +24,6 @@ public final class SimpleTokenProvider implements TokenProvider {
 
     @Override
     public Tokens open(Map<String, String> options, Duration ttl, PluginContext context) {
-        var environment = Environment.of(context);
-        return new SimpleTokens(ttl, environment.ticker(), environment.random());
+        return new SimpleTokens(ttl, context::nanoTime, context.random());
     }
 }

@@ -96,6 +96,15 @@ final class CodeRulesTest {
                 .containsExactlyInAnyOrder("MemberConfigurations", "ShellSessions", "GofailComponent");
     }
 
+    /** A plugin that delegates to a built-in one may wrap the arguments. */
+    @Test
+    void noArgumentOfTheSpiIsCastToItsImplementation() {
+        var types = "(Environment|MemberDiscoveryRequest)";
+        assertThat(classesWith(Pattern.compile("\\(" + types + "\\) \\w|instanceof " + types + "\\b")))
+                .as("it selects one of its own parts by type")
+                .containsExactly("MemberParts");
+    }
+
     @Test
     void onlyTheRunningMemberKnowsTheAssembly() {
         assertThat(classesWith(Pattern.compile("\\bMemberAssembly\\b")))

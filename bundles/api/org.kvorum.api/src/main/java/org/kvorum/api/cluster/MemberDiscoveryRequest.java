@@ -18,10 +18,6 @@ import org.kvorum.spi.discovery.DiscoveryRequest;
 public record MemberDiscoveryRequest(
         MemberSettings settings, EventLoop loop, ToLongBiFunction<String, String> memberIds)
         implements DiscoveryRequest {
-    /** Returns the request that a built-in discovery mode has received. */
-    public static MemberDiscoveryRequest of(DiscoveryRequest request) {
-        return (MemberDiscoveryRequest) request;
-    }
 
     @Override
     public String name() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.env;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.kvorum.concurrent.EventLoop;
@@ -11,10 +12,6 @@ import org.osgi.annotation.versioning.ProviderType;
 /** Access to time, randomness, disk, memory and threads. One instance for each member. */
 @ProviderType
 public interface Environment extends PluginContext {
-    /** Returns the environment that a built-in plugin has received as its context. */
-    static Environment of(PluginContext context) {
-        return (Environment) context;
-    }
 
     /** Returns the monotonic clock. */
     Ticker ticker();
@@ -53,4 +50,23 @@ public interface Environment extends PluginContext {
      * @param failure receives the exception if a task throws; the loop has stopped then
      */
     EventLoop newEventLoop(String name, Consumer<Throwable> failure);
+
+    @Override
+    default long nanoTime() {
+        return ticker().nanos();
+    }
+
+    @Override
+    default Runnable scheduleWithFixedDelay(String name, Duration delay, Runnable task, Consumer<Throwable> failure) {
+        var loop = newEventLoop(name, failure);
+        repeat(loop, delay, task);
+        return loop::close;
+    }
+
+    private static void repeat(EventLoop loop, Duration delay, Runnable task) {
+        var unused = loop.schedule(delay, () -> {
+            task.run();
+            repeat(loop, delay, task);
+        });
+    }
 }

@@ -5,10 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
-/**
- * The member that discovers the initial members. Thread-safe, and valid until the search is over. If you delegate to a
- * mode of Kvorum, pass this object on unchanged.
- */
+/** The member that discovers the initial members. Thread-safe, and valid until the search is over. */
 @ProviderType
 public interface DiscoveryRequest {
     /** Returns the member's own name. */

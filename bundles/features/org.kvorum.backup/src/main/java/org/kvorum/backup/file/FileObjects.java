@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
-import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
 import org.kvorum.spi.backup.ObjectStore;
 import org.kvorum.spi.backup.StoredObject;
 import org.kvorum.text.FileFailure;
@@ -51,12 +51,12 @@ final class FileObjects implements ObjectStore {
     /** The roots that have existed in this process, shared by all stores of the target. */
     private final Set<Path> seen;
 
-    FileObjects(Path root, Environment environment, Set<Path> seen) {
+    FileObjects(Path root, Disk disk, PluginContext context, Set<Path> seen) {
         this.seen = seen;
         this.root = root;
-        this.disk = environment.disk();
-        this.drafts = new TemporaryFiles(root, environment);
-        this.listings = new Listings(environment);
+        this.disk = disk;
+        this.drafts = new TemporaryFiles(root, disk, context);
+        this.listings = new Listings(disk, context);
     }
 
     @Override

@@ -3,23 +3,28 @@ package org.kvorum.backup.file;
 
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.Disk;
 import org.kvorum.spi.PluginContext;
 import org.kvorum.spi.backup.BackupTarget;
 import org.kvorum.spi.backup.ObjectStore;
 import org.kvorum.text.Url;
-import org.osgi.service.component.annotations.Component;
 
-/** Keeps backups in a directory. Several members may share it, if they run as the same user. */
-@Component(property = BackupTarget.SCHEME + "=" + FileTarget.FILE)
+/**
+ * Keeps backups in a directory. Several members may share it, if they run as the same user. It is not a service,
+ * because it needs the member's disk.
+ */
 public final class FileTarget implements BackupTarget {
-    static final String FILE = "file";
+    /** The scheme of its URLs. */
+    public static final String FILE = "file";
 
-    private final Set<Path> seen = ConcurrentHashMap.newKeySet();
+    private final Disk disk;
+    private final Set<Path> seen;
 
-    /** Called by the framework and by the service loader. */
-    public FileTarget() {}
+    /** Creates a target. {@code seen} is a thread-safe set for the directories that are known to have existed. */
+    public FileTarget(Disk disk, Set<Path> seen) {
+        this.disk = disk;
+        this.seen = seen;
+    }
 
     @Override
     public String scheme() {
@@ -32,6 +37,6 @@ public final class FileTarget implements BackupTarget {
             throw new IllegalArgumentException(
                     "expected file:///DIRECTORY, with three slashes and without a query, such as file:///mnt/backup");
         }
-        return new FileObjects(Path.of(Url.parse(url).path()).normalize(), Environment.of(context), seen);
+        return new FileObjects(Path.of(Url.parse(url).path()).normalize(), disk, context, seen);
     }
 }

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.Disk;
+import org.kvorum.spi.PluginContext;
 import org.kvorum.spi.backup.StoredObject;
 
 /**
@@ -19,19 +20,21 @@ final class Listings {
     private static final int FULL_PAGE = 1000;
     private static final long REUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
-    private final Environment environment;
+    private final Disk disk;
+    private final PluginContext context;
     private final AtomicReference<@Nullable Rest> rest = new AtomicReference<>();
 
     /** The names of a directory after the last full page, and when the directory was read. */
     private record Rest(Path directory, String after, List<String> names, long readNanos) {}
 
-    Listings(Environment environment) {
-        this.environment = environment;
+    Listings(Disk disk, PluginContext context) {
+        this.disk = disk;
+        this.context = context;
     }
 
     /** See {@link org.kvorum.spi.backup.ObjectStore#list}. */
     List<StoredObject> page(Path directory, String after, int countMax) throws IOException {
-        long now = environment.ticker().nanos();
+        long now = context.nanoTime();
         var known = rest.getAndSet(null);
         if (known != null
                 && known.directory().equals(directory)
@@ -42,7 +45,7 @@ final class Listings {
                 return page;
             }
         }
-        var names = environment.disk().list(directory, after).stream()
+        var names = disk.list(directory, after).stream()
                 .filter(name -> !name.startsWith("."))
                 .toList();
         return page(new Rest(directory, after, names, now), countMax);
@@ -55,10 +58,7 @@ final class Listings {
         while (at < names.size() && page.size() < countMax) {
             var name = names.get(at++);
             // Leaves out directories, and files that were deleted meanwhile.
-            environment
-                    .disk()
-                    .sizeBytes(from.directory().resolve(name))
-                    .ifPresent(size -> page.add(new StoredObject(name, size)));
+            disk.sizeBytes(from.directory().resolve(name)).ifPresent(size -> page.add(new StoredObject(name, size)));
         }
         if (page.size() == FULL_PAGE) {
             rest.set(new Rest(from.directory(), names.get(at - 1), names.subList(at, names.size()), from.readNanos()));

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.Disk;
+import org.kvorum.spi.PluginContext;
 import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,32 +27,33 @@ final class TemporaryFiles {
     private static final Pattern NAME = Pattern.compile("(\\d{1,18})-[0-9a-f]+");
 
     private final Path directory;
-    private final Environment environment;
+    private final Disk disk;
+    private final PluginContext context;
     private volatile long nextSweepSeconds;
 
-    TemporaryFiles(Path root, Environment environment) {
+    TemporaryFiles(Path root, Disk disk, PluginContext context) {
         this.directory = root.resolve(".tmp");
-        this.environment = environment;
+        this.disk = disk;
+        this.context = context;
     }
 
     /** Returns the path for a new file. */
     Path next() throws IOException {
-        long now = environment.clock().instant().getEpochSecond();
-        environment.disk().createDirectories(directory);
+        long now = context.clock().instant().getEpochSecond();
+        disk.createDirectories(directory);
         if (now >= nextSweepSeconds) {
             nextSweepSeconds = now + SWEEP_SECONDS;
             deleteOlderThan(now - AGE_SECONDS_MAX);
         }
-        return directory.resolve(
-                now + "-" + Long.toHexString(environment.random().nextLong()));
+        return directory.resolve(now + "-" + Long.toHexString(context.random().nextLong()));
     }
 
     private void deleteOlderThan(long seconds) {
         try {
-            for (var name : environment.disk().list(directory)) {
+            for (var name : disk.list(directory)) {
                 var match = NAME.matcher(name);
                 if (match.matches() && Long.parseLong(match.group(1)) < seconds) {
-                    environment.disk().delete(directory.resolve(name));
+                    disk.delete(directory.resolve(name));
                 }
             }
         } catch (IOException e) {

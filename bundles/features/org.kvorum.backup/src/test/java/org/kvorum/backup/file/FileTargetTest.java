@@ -13,12 +13,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.env.Environment;
 import org.kvorum.backup.contract.BackupTargetContract;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.spi.backup.BackupTarget;
 import org.kvorum.spi.backup.StoredObject;
 
@@ -31,7 +34,11 @@ final class FileTargetTest extends BackupTargetContract {
 
     @Override
     protected BackupTarget target() {
-        return new FileTarget();
+        return on(new SystemEnvironment());
+    }
+
+    private static BackupTarget on(Environment environment) {
+        return new FileTarget(environment.disk(), ConcurrentHashMap.newKeySet());
     }
 
     @Override
@@ -73,8 +80,8 @@ final class FileTargetTest extends BackupTargetContract {
 
     @Test
     void directoryThatDisappearsIsAwayAndNotMadeAgain() throws IOException {
-        var target = target();
         var environment = new Simulation(1).newEnvironment("m");
+        var target = on(environment);
         target.open(SIMULATED, environment).put("f/o", out -> out.write(1));
         environment.disk().rename(Path.of("/mnt/backup"), Path.of("/mnt/other"));
         var store = target.open(SIMULATED, environment);
@@ -102,8 +109,8 @@ final class FileTargetTest extends BackupTargetContract {
             var environment = new Simulation(seed).newEnvironment("m");
             var disk = environment.disk();
             disk.cutPowerAfter(seed % 25);
-            var failure =
-                    catchThrowable(() -> target().open(SIMULATED, environment).put("t/log/o", out -> {
+            var failure = catchThrowable(
+                    () -> on(environment).open(SIMULATED, environment).put("t/log/o", out -> {
                         out.write(content, 0, 100_000);
                         out.write(content, 100_000, 100_000);
                     }));
@@ -123,21 +130,22 @@ final class FileTargetTest extends BackupTargetContract {
         var root = Path.of("/mnt/backup");
         environment
                 .disk()
-                .openForWriting(new TemporaryFiles(root, environment).next())
+                .openForWriting(new TemporaryFiles(root, environment.disk(), environment).next())
                 .close();
         environment.setWallClockOffset(Duration.ofHours(23));
-        var running = new TemporaryFiles(root, environment).next();
+        var running = new TemporaryFiles(root, environment.disk(), environment).next();
         environment.disk().openForWriting(running).close();
         environment.setWallClockOffset(Duration.ofHours(25));
 
-        target().open(SIMULATED, environment).put("o", out -> out.write(1));
+        on(environment).open(SIMULATED, environment).put("o", out -> out.write(1));
 
         assertThat(environment.disk().files()).containsExactlyInAnyOrder(running, root.resolve("o"));
     }
 
     @Test
     void pagesOfALargeDirectorySkipWhatWasDeletedAndEndWithWhatWasAdded() throws IOException {
-        var store = target().open(SIMULATED, new Simulation(1).newEnvironment("m"));
+        var environment = new Simulation(1).newEnvironment("m");
+        var store = on(environment).open(SIMULATED, environment);
         for (int i = 10_000; i < 12_500; i++) {
             store.put("f/" + i, out -> {});
         }

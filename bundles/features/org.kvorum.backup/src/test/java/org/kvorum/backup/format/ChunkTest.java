@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.assembly.PartSource;
@@ -44,7 +45,7 @@ final class ChunkTest {
 
     ChunkTest() throws IOException {
         environment.setHeap(64 << 20);
-        var all = List.of(environment, new FileTarget());
+        var all = List.of(environment, new FileTarget(environment.disk(), ConcurrentHashMap.newKeySet()));
         catalog = new Catalog("file:///backup", new PartSource() {
             @Override
             public <T> T part(Class<T> port) {

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.kvorum.api.env.Environment;
 import org.kvorum.spi.PluginContext;
 import org.kvorum.spi.auth.TokenProvider;
 import org.kvorum.spi.auth.Tokens;
@@ -43,7 +42,6 @@ public final class JwtTokenProvider implements TokenProvider {
 
     @Override
     public Tokens open(Map<String, String> options, Duration ttl, PluginContext context) {
-        var environment = Environment.of(context);
         var unknown = new TreeSet<>(options.keySet());
         unknown.removeAll(Set.of(METHOD, PRIVATE, PUBLIC, TTL));
         if (!unknown.isEmpty()) {
@@ -63,8 +61,8 @@ public final class JwtTokenProvider implements TokenProvider {
                             .filter(file -> !file.isEmpty())
                             .toList(),
                     contents -> JwtKeys.of(algorithm, contents.of(privateFile), contents.of(publicFile)),
-                    environment.clock());
-            return new JwtTokens(files, GoDuration.parse(options.getOrDefault(TTL, "5m")), environment);
+                    context.clock());
+            return new JwtTokens(files, GoDuration.parse(options.getOrDefault(TTL, "5m")), context);
         } catch (IOException e) {
             throw new IllegalArgumentException("--auth-token=jwt: " + e.getMessage(), e);
         }

@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Environment;
-import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.PluginContext;
 import org.kvorum.spi.auth.Tokens;
 import org.kvorum.tls.FileBacked;
 import org.slf4j.Logger;
@@ -28,8 +27,8 @@ final class JwtTokens implements Tokens {
 
     private final FileBacked<JwtKeys> files;
     private final Duration ttl;
-    private final Environment environment;
-    private final EventLoop loop;
+    private final PluginContext context;
+    private final Runnable stopRefreshing;
     private volatile Verified verified;
 
     /** Keys, and the tokens that they have verified. */
@@ -41,14 +40,16 @@ final class JwtTokens implements Tokens {
 
     private record Known(Identity identity, Instant begin, Instant end) {}
 
-    JwtTokens(FileBacked<JwtKeys> files, Duration ttl, Environment environment) {
+    JwtTokens(FileBacked<JwtKeys> files, Duration ttl, PluginContext context) {
         this.files = files;
         this.ttl = ttl;
-        this.environment = environment;
+        this.context = context;
         this.verified = new Verified(files.current());
-        this.loop =
-                environment.newEventLoop("jwt-keys", failure -> LOG.error("failed to reload the JWT keys", failure));
-        var unused = loop.schedule(CHECK_INTERVAL, this::refresh);
+        this.stopRefreshing = context.scheduleWithFixedDelay(
+                "jwt-keys",
+                CHECK_INTERVAL,
+                this::refresh,
+                failure -> LOG.error("failed to reload the JWT keys", failure));
     }
 
     private void refresh() {
@@ -56,7 +57,6 @@ final class JwtTokens implements Tokens {
         if (!keys.equals(verified.keys)) {
             verified = new Verified(keys);
         }
-        var unused = loop.schedule(CHECK_INTERVAL, this::refresh);
     }
 
     @Override
@@ -69,7 +69,7 @@ final class JwtTokens implements Tokens {
         var claims = new JWTClaimsSet.Builder()
                 .claim("username", username)
                 .claim("revision", authRevision)
-                .expirationTime(Date.from(environment.clock().instant().plus(ttl)))
+                .expirationTime(Date.from(context.clock().instant().plus(ttl)))
                 .build();
         try {
             return verified.keys.sign(claims);
@@ -92,7 +92,7 @@ final class JwtTokens implements Tokens {
             }
             current.tokens.put(token, known);
         }
-        var now = environment.clock().instant();
+        var now = context.clock().instant();
         return now.isBefore(known.end) && !now.isBefore(known.begin) ? Optional.of(known.identity) : Optional.empty();
     }
 
@@ -124,6 +124,6 @@ final class JwtTokens implements Tokens {
 
     @Override
     public void close() {
-        loop.close();
+        stopRefreshing.run();
     }
 }

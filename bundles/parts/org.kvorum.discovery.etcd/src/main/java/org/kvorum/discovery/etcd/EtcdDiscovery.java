@@ -3,7 +3,8 @@ package org.kvorum.discovery.etcd;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.cluster.MemberDiscoveryRequest;
+import java.util.stream.Collectors;
+import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.discovery.DiscoveredCluster;
 import org.kvorum.spi.discovery.Discovery;
@@ -35,18 +36,16 @@ public final class EtcdDiscovery implements Discovery {
 
     CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request, Duration backoffUnit) {
         try {
-            var keys = new RegistryKeys(
-                    MemberDiscoveryRequest.of(request).settings().get(Setting.DISCOVERY_TOKEN));
-            if (MemberDiscoveryRequest.of(request)
-                    .settings()
-                    .get(Setting.INITIAL_CLUSTER_STATE)
-                    .equals("existing")) {
+            var settings = new MemberSettings(
+                    Setting.all().stream().map(Setting::flag).collect(Collectors.toMap(name -> name, request::flag)));
+            var keys = new RegistryKeys(settings.get(Setting.DISCOVERY_TOKEN));
+            if (settings.get(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
                 throw new DiscoveryException(
                         "the discovery service lists only initial members: to join a running cluster, list its"
                                 + " members in --initial-cluster instead of using --discovery-endpoints");
             }
             long id = request.memberId(keys.token());
-            var client = RegistryClient.of(MemberDiscoveryRequest.of(request).settings());
+            var client = RegistryClient.of(settings);
             var search = new RegistrySearch(request, client.services(), keys, id, backoffUnit).begin();
             var unused = search.whenComplete((cluster, failure) -> client.close());
             return search;

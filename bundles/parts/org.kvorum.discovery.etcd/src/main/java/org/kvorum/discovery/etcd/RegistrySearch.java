@@ -15,7 +15,6 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
-import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.Errors;
@@ -167,6 +166,6 @@ final class RegistrySearch {
                 .addKeyValue("error", Errors.of(failure).getMessage())
                 .addKeyValue("backoff", pause)
                 .log("retry connecting to discovery service");
-        MemberDiscoveryRequest.of(request).loop().schedule(pause, this::attempt);
+        request.schedule(pause, this::attempt);
     }
 }

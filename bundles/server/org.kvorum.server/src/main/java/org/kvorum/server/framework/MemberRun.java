@@ -318,7 +318,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             var searching = search;
             if (searching != null && !searching.hasBegun()) {
                 LOG.atWarn()
-                        .addKeyValue("discovery-mode", TrackedDiscovery.mode(config))
+                        .addKeyValue("discovery-mode", TrackedDiscovery.mode(config.get(Setting.DISCOVERY_MODE)))
                         .log("waiting for a bundle that provides the discovery mode");
             } else if (started == null && !closing && !parts.isComplete()) {
                 parts.warnOfMissing();

@@ -7,8 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.cluster.MemberDiscoveryRequest;
-import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.discovery.DiscoveredCluster;
 import org.kvorum.spi.discovery.Discovery;
@@ -40,17 +38,13 @@ final class TrackedDiscovery extends ServiceTracker<Discovery, Discovery> {
         super(
                 context,
                 MemberServiceTracker.filter(
-                        context,
-                        Discovery.class,
-                        Discovery.MODE,
-                        mode(MemberDiscoveryRequest.of(request).settings())),
+                        context, Discovery.class, Discovery.MODE, mode(request.flag(Setting.DISCOVERY_MODE.flag()))),
                 null);
         this.request = request;
     }
 
     /** Returns the name of the configured mode. */
-    static String mode(MemberSettings settings) {
-        var mode = settings.get(Setting.DISCOVERY_MODE);
+    static String mode(String mode) {
         return mode.isEmpty() ? DEFAULT_MODE : mode;
     }
 

@@ -243,7 +243,11 @@ public final class OsgiContainer {
             require(
                     "backup-scheme",
                     Url.parse(config.get(Setting.BACKUP_TO)).scheme(),
-                    provided(context, BackupTarget.class, BackupTarget.SCHEME),
+                    Stream.concat(
+                                    Stream.of("file"),
+                                    provided(context, BackupTarget.class, BackupTarget.SCHEME).stream())
+                            .sorted()
+                            .toList(),
                     "no bundle provides the target type of --backup-to; correct the URL, or add a plugin");
         }
     }
