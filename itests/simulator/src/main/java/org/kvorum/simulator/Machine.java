@@ -66,6 +66,7 @@ import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
 import org.kvorum.storage.memory.MemoryEngine;
+import org.kvorum.support.HintFiles;
 import org.kvorum.wal.FileWalFactory;
 import org.kvorum.watch.LoopWatchHubFactory;
 
@@ -686,6 +687,9 @@ final class Machine {
         var bbolt = little ? withSmallCache(new BboltEngine()) : new BboltEngine();
         StorageEngine memory = new MemoryEngine();
         var backends = new BufferedBackendFactory(metrics, environment);
+        int hintBytes = scenario.get(Scenario.HINT_INTERVAL_BYTES);
+        // A script that sets the interval expects no other snapshots.
+        boolean byInterval = ownFlags.stream().anyMatch(flag -> flag.startsWith("--backup-snapshot-interval="));
         var parts = new MemberParts(
                 environment,
                 scenario.get(Scenario.DURABLE_ENGINE) ? bbolt : memory,
@@ -699,6 +703,7 @@ final class Machine {
                 new FilePolicyFactory(),
                 new SimTransportFactory(network, name),
                 new BboltFormat(),
+                (disk, directory) -> hintBytes == 0 ? Hints.NONE : HintFiles.in(disk, directory, hintBytes),
                 metrics,
                 StorageEngines.of(bbolt, memory),
                 () -> null,
@@ -706,7 +711,7 @@ final class Machine {
                         environment,
                         new BackendMembershipFactory(),
                         RepairRules.checked(run, network, this, run.sabotage.onRepair(new AutoRepairFactory())),
-                        Restores.checked(run, run.sabotage.on(new Backups())),
+                        Restores.checked(run, run.sabotage.on(byInterval ? new Backups() : new Backups(30_000))),
                         run.target.seenBy(this))));
         return run.sabotage.on(parts, name);
     }
@@ -767,7 +772,6 @@ final class Machine {
                 "--snapshot-count=" + scenario.get(Scenario.SNAPSHOT_COUNT),
                 "--snapshot-catchup-entries=" + scenario.get(Scenario.CATCH_UP_ENTRIES),
                 "--scrub-interval=" + scenario.get(Scenario.SCRUB_INTERVAL).toMillis() + "ms",
-                "--hint-interval-bytes=" + scenario.get(Scenario.HINT_INTERVAL_BYTES),
                 "--max-wals=2",
                 "--max-snapshots=2",
                 "--storage-engine=" + (scenario.get(Scenario.DURABLE_ENGINE) ? "bbolt" : "memory"),
@@ -787,7 +791,6 @@ final class Machine {
                             "--backup-to=" + SimTarget.URL,
                             "--backup-log-interval=200ms",
                             "--backup-snapshot-interval=3s",
-                            "--backup-snapshot-log-bytes=30000",
                             "--backup-retention-log=" + Restores.RETENTION.toSeconds() + "s",
                             "--backup-retention-age=12s",
                             "--backup-retention-count=1",

@@ -48,7 +48,6 @@ final class BackupSimTest {
     private static final String[] RARE_SNAPSHOTS = {
         "--backup-log-interval=1s",
         "--backup-snapshot-interval=1h",
-        "--backup-snapshot-log-bytes=100000000",
         "--backup-retention-log=24h",
         "--backup-verify-interval=0s"
     };

@@ -46,7 +46,6 @@ final class BackupWriterSimTest {
     private static final String[] USUAL = {
         "--backup-log-interval=1s",
         "--backup-snapshot-interval=1h",
-        "--backup-snapshot-log-bytes=100000000",
         "--backup-retention-log=24h",
         "--backup-verify-interval=0s"
     };

@@ -481,12 +481,6 @@ public final class Setting<T> {
             "scrub-interval",
             Duration.ofHours(8),
             "Interval of the scrub, a background integrity check of all stored data; 0 disables it.");
-    public static final Setting<Long> HINT_INTERVAL_BYTES = count(
-            KVORUM_STORAGE,
-            "hint-interval-bytes",
-            64 << 20,
-            "Minimum number of bytes written between two hint files, which speed up startup; 0"
-                    + " disables them, so that every startup reads and verifies all data.");
     public static final Setting<String> PLUGINS_DIR = text(
             KVORUM_PLATFORM,
             "plugins-dir",
@@ -576,12 +570,6 @@ public final class Setting<T> {
             "backup-snapshot-interval",
             ofHours(1),
             "Interval between base snapshots in the backup, as long as the database changes.");
-    public static final Setting<Long> BACKUP_SNAPSHOT_LOG_BYTES = count(
-            KVORUM_BACKUP,
-            "backup-snapshot-log-bytes",
-            256L << 20,
-            "Also take a base snapshot when the Raft log since the last one exceeds both this size and"
-                    + " the database size.");
     public static final Setting<List<String>> BACKUP_RECIPIENTS = list(
             KVORUM_BACKUP,
             "backup-recipients",

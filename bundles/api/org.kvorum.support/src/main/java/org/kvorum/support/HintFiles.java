@@ -35,6 +35,11 @@ public final class HintFiles implements Hints {
         this.discarded = discarded;
     }
 
+    /** Returns the hints of a member, with 64 MiB of writes between them. */
+    public static Hints in(Disk disk, Path directory) {
+        return in(disk, directory, 64 << 20);
+    }
+
     /**
      * Returns the hints in a directory, which may have other files.
      *

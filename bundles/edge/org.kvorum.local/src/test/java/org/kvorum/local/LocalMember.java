@@ -23,6 +23,7 @@ import org.kvorum.settings.MemberSettings;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltFormat;
 import org.kvorum.storage.memory.MemoryEngine;
+import org.kvorum.support.HintFiles;
 import org.kvorum.transport.NettyTransportFactory;
 import org.kvorum.wal.FileWalFactory;
 
@@ -62,6 +63,7 @@ final class LocalMember implements AutoCloseable {
                 new FilePolicyFactory(),
                 new NettyTransportFactory(metrics),
                 new BboltFormat(),
+                HintFiles::in,
                 metrics,
                 StorageEngines.of(engine),
                 () -> null,

@@ -19,6 +19,7 @@ import org.kvorum.backup.file.FileTarget;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.EncryptionKeys;
 import org.kvorum.backup.read.Repository;
+import org.kvorum.backup.write.BackupOptions;
 import org.kvorum.backup.write.MemberBackup;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
@@ -27,9 +28,17 @@ import org.kvorum.spi.backup.BackupTarget;
 /** Opens backups, for writing and for reading. In OSGi, {@link BackupComponent} registers it. */
 public class Backups implements BackupFactory {
     private final Set<Path> seenDirectories = ConcurrentHashMap.newKeySet();
+    private final long snapshotLogBytes;
 
     /** Called by the service loader. */
-    public Backups() {}
+    public Backups() {
+        this(BackupOptions.SNAPSHOT_LOG_BYTES);
+    }
+
+    /** Creates a factory with another {@link BackupOptions#snapshotLogBytes}. */
+    public Backups(long snapshotLogBytes) {
+        this.snapshotLogBytes = snapshotLogBytes;
+    }
 
     @Override
     public String name() {
@@ -49,7 +58,7 @@ public class Backups implements BackupFactory {
     @Override
     public MemberExtension open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics) {
         try {
-            return new MemberBackup(settings, withTargets(parts), tools, metrics);
+            return new MemberBackup(settings, snapshotLogBytes, withTargets(parts), tools, metrics);
         } catch (BackupException e) {
             throw new StartException("cannot use --backup-to: " + e.getMessage(), e);
         }

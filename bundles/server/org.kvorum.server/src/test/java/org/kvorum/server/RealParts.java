@@ -22,6 +22,7 @@ import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
 import org.kvorum.storage.memory.MemoryEngine;
 import org.kvorum.storage.xodus.XodusEngine;
+import org.kvorum.support.HintFiles;
 import org.kvorum.transport.NettyTransportFactory;
 import org.kvorum.wal.FileWalFactory;
 import org.kvorum.watch.LoopWatchHubFactory;
@@ -81,6 +82,7 @@ public final class RealParts {
                 new FilePolicyFactory(),
                 new NettyTransportFactory(metrics),
                 new BboltFormat(),
+                HintFiles::in,
                 metrics,
                 () -> engines,
                 () -> null,

@@ -154,10 +154,8 @@ public record Backups(int ratePerSecond, Duration warmup, Duration duration, lon
     /** Makes a backup of one snapshot and the log after it, stops the member, and returns the command that restores. */
     private List<String> backUp(Cluster filled, Narrator narrator) throws IOException, InterruptedException {
         filled.stop();
-        try (Cluster cluster = filled.with(List.of(
-                "--backup-to=" + target(filled),
-                "--backup-snapshot-interval=24h",
-                "--backup-snapshot-log-bytes=" + (1L << 40)))) {
+        try (Cluster cluster =
+                filled.with(List.of("--backup-to=" + target(filled), "--backup-snapshot-interval=24h"))) {
             cluster.start();
             cluster.awaitReady();
             await(cluster, LAST_SNAPSHOT, time -> time > 0);

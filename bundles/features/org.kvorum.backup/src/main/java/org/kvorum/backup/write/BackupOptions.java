@@ -10,6 +10,7 @@ import org.kvorum.text.GoDuration;
 /**
  * The flags of the backup; see {@link Setting#BACKUP_TO} and those after it.
  *
+ * @param snapshotLogBytes a snapshot is due when the log since the last one exceeds this, and the database size
  * @param logRetention zero for unlimited
  * @param snapshotRetention zero for unlimited
  * @param verifyInterval zero for no verifications
@@ -22,6 +23,9 @@ public record BackupOptions(
         Duration snapshotRetention,
         long snapshotsKept,
         Duration verifyInterval) {
+    /** The default of {@link #snapshotLogBytes}. */
+    public static final long SNAPSHOT_LOG_BYTES = 256L << 20;
+
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
 
     /**
@@ -29,11 +33,11 @@ public record BackupOptions(
      *
      * @throws StartException if one is wrong
      */
-    public static BackupOptions of(MemberSettings settings) {
+    public static BackupOptions of(MemberSettings settings, long snapshotLogBytes) {
         var options = new BackupOptions(
                 atLeast(settings, Setting.BACKUP_LOG_INTERVAL, INTERVAL_MIN),
                 atLeast(settings, Setting.BACKUP_SNAPSHOT_INTERVAL, INTERVAL_MIN),
-                settings.get(Setting.BACKUP_SNAPSHOT_LOG_BYTES),
+                snapshotLogBytes,
                 atLeast(settings, Setting.BACKUP_RETENTION_LOG, Duration.ZERO),
                 atLeast(settings, Setting.BACKUP_RETENTION_AGE, Duration.ZERO),
                 settings.get(Setting.BACKUP_RETENTION_COUNT),

@@ -79,13 +79,14 @@ public final class MemberBackup implements MemberExtension {
      *
      * @throws BackupException if the URL or a key is wrong
      */
-    public MemberBackup(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics)
+    public MemberBackup(
+            MemberSettings settings, long snapshotLogBytes, PartSource parts, OfflineTools tools, Metrics metrics)
             throws BackupException {
         var url = settings.get(Setting.BACKUP_TO);
         this.settings = settings;
         this.metrics = metrics;
         initialId = initialId(settings, parts.part(MembershipFactory.class));
-        options = BackupOptions.of(settings);
+        options = BackupOptions.of(settings, snapshotLogBytes);
         environment = parts.part(Environment.class);
         keys = new EncryptionKeys(
                 settings.get(Setting.BACKUP_RECIPIENTS),

@@ -21,9 +21,11 @@ import org.kvorum.settings.Setting;
 final class RetentionPolicyTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final TimelineName TIMELINE = new TimelineName(START, 1, Timeline.Origin.NEW, "", 1, -1);
-    private static final BackupOptions DEFAULTS = BackupOptions.of(MemberSettings.DEFAULTS);
-    private static final BackupOptions VERIFYING =
-            BackupOptions.of(MemberSettings.DEFAULTS.with(Setting.BACKUP_VERIFY_INTERVAL, Duration.ofDays(1)));
+    private static final BackupOptions DEFAULTS =
+            BackupOptions.of(MemberSettings.DEFAULTS, BackupOptions.SNAPSHOT_LOG_BYTES);
+    private static final BackupOptions VERIFYING = BackupOptions.of(
+            MemberSettings.DEFAULTS.with(Setting.BACKUP_VERIFY_INTERVAL, Duration.ofDays(1)),
+            BackupOptions.SNAPSHOT_LOG_BYTES);
 
     private static Instant at(long minute) {
         return START.plus(Duration.ofMinutes(minute));

@@ -48,7 +48,9 @@ final class SnapshotPolicyTest {
                 List.of());
         var found = SnapshotPolicy.defect(recent, 10, "")
                 .or(() -> SnapshotPolicy.reason(
-                        recent, MADE.plus(Duration.ofHours(hours)), BackupOptions.of(MemberSettings.DEFAULTS)));
+                        recent,
+                        MADE.plus(Duration.ofHours(hours)),
+                        BackupOptions.of(MemberSettings.DEFAULTS, BackupOptions.SNAPSHOT_LOG_BYTES)));
         assertThat(found.isEmpty()).isEqualTo(reason.isEmpty());
         assertThat(found.orElse("")).contains(reason);
     }

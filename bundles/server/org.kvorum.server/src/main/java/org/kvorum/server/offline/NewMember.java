@@ -100,7 +100,9 @@ final class NewMember {
         // With the page hint file, the first start need not check the database again before it reads the keys.
         disk.createDirectories(options.ownDirectory());
         try (var backend = LogReplay.openBackend(
-                parts, Offline.openStore(parts, database, options.hints(disk)), new InlineLoop())) {
+                parts,
+                Offline.openStore(parts, database, parts.hints().apply(disk, options.ownDirectory())),
+                new InlineLoop())) {
             if (history != null) {
                 dropped.addAll(new Alarms(backend, Metrics.none()).dropAll());
             }

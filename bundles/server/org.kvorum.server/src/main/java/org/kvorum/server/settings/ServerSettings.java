@@ -4,7 +4,6 @@ package org.kvorum.server.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.kvorum.api.auth.AuthOptions;
-import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
@@ -20,7 +19,6 @@ import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.support.DataFormat;
-import org.kvorum.support.HintFiles;
 
 /**
  * The current settings of a member, and the values that are derived from them. Some may change while the member runs,
@@ -150,11 +148,6 @@ public final class ServerSettings {
                 memory.part(Share.WATCH_HISTORY),
                 Math.max(TXN_RESPONSE_BYTES_MIN, memory.bytes(Share.LARGE_RESPONSES)),
                 hints);
-    }
-
-    public Hints hints(Disk disk) {
-        long interval = get(Setting.HINT_INTERVAL_BYTES);
-        return interval == 0 ? Hints.NONE : HintFiles.in(disk, ownDirectory(), interval);
     }
 
     /** Returns the settings of logins. An invalid cost for hashing passwords is replaced by the default, as in etcd. */

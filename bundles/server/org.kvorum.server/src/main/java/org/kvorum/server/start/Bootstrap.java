@@ -79,7 +79,7 @@ public final class Bootstrap {
         this.disk = parts.environment().disk();
         this.engine = parts.engine();
         this.created = new NewFiles(disk);
-        this.hints = options.hints(disk);
+        this.hints = parts.hints().apply(disk, options.ownDirectory());
     }
 
     /**

@@ -2,12 +2,15 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.auth.AuthStoreFactory;
 import org.kvorum.api.cluster.MembershipFactory;
+import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.kv.KvStoreFactory;
@@ -16,6 +19,7 @@ import org.kvorum.api.member.StartException;
 import org.kvorum.api.policy.PolicyFactory;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.BackendFactory;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
@@ -27,6 +31,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.support.HintFiles;
 
 /**
  * The parts that a member is assembled from.
@@ -43,6 +48,7 @@ import org.kvorum.spi.storage.StorageEngine;
  * @param policies the limits and the audit log
  * @param transports the connections to other members
  * @param databases the file format of the database between members and in backups
+ * @param hints opens the hint files in a directory
  * @param metrics receives the metrics
  * @param engines all installed storage engines; the data may be in another one than the configured one, or move there
  *     later
@@ -62,6 +68,7 @@ public record MemberParts(
         PolicyFactory policies,
         TransportFactory transports,
         SnapshotFormat databases,
+        BiFunction<Disk, Path, Hints> hints,
         Metrics metrics,
         StorageEngines engines,
         Supplier<@Nullable Tracer> tracer,
@@ -87,6 +94,7 @@ public record MemberParts(
                 source.part(PolicyFactory.class),
                 source.part(TransportFactory.class).measuredBy(metrics, environment),
                 source.part(SnapshotFormat.class),
+                HintFiles::in,
                 metrics,
                 engines,
                 tracer,
@@ -128,6 +136,7 @@ public record MemberParts(
                 part instanceof PolicyFactory other ? other : policies,
                 part instanceof TransportFactory other ? other : transports,
                 part instanceof SnapshotFormat other ? other : databases,
+                hints,
                 part instanceof Metrics other ? other : metrics,
                 part instanceof StorageEngines other ? other : engines,
                 tracer,
