@@ -202,10 +202,7 @@ class ShellPagesTest {
         var jar = TestBundles.makeOf(directory.resolve("plugins"), "test.stillborn", StillbornEngine.class);
 
         shell().await("platform", shown -> shown.matches("(?s).*test.stillborn.jar +failed .*never activated.*"));
-        awaitLog("a component of the plugin has failed");
-        assertThat(log().lines())
-                .anyMatch(line -> line.contains("a component of the plugin has failed")
-                        && line.contains("this engine is never activated"));
+        awaitLog("this engine is never activated");
         Files.delete(jar);
         shell().await("platform", shown -> !shown.contains("stillborn"));
     }

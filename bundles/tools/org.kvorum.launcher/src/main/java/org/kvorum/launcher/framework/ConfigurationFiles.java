@@ -9,15 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.kvorum.text.FileFailure;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,10 +30,13 @@ import org.slf4j.LoggerFactory;
 final class ConfigurationFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFiles.class);
 
-    /** The class name as text, because the launcher and the bundles may load the class twice. */
+    /** The packages of the services that this class calls. All bundles must load them from the class path. */
+    static final String SHARED_PACKAGES = "org.osgi.service.cm,org.apache.felix.fileinstall";
+
+    /** The class name as text, because a distribution may lack the platform. */
     private static final String INSTALLER = "org.apache.felix.fileinstall.ArtifactInstaller";
 
-    private static final String CM = "org.osgi.service.cm.", FILE = "felix.fileinstall.filename";
+    private static final String FILE = "felix.fileinstall.filename";
 
     private final Path directory;
     private final String pattern;
@@ -103,26 +108,20 @@ final class ConfigurationFiles {
      */
     void deleteObsolete(BundleContext context) {
         try {
-            var found = context.getAllServiceReferences(CM + "ConfigurationAdmin", null);
+            var found = context.getServiceReference(ConfigurationAdmin.class);
             if (found == null || !Files.isDirectory(directory)) {
                 return;
             }
-            var admin = found[0];
-            var type = admin.getBundle().loadClass(CM + "Configuration");
-            var stored = (Object[]) admin.getBundle()
-                    .loadClass(CM + "ConfigurationAdmin")
-                    .getMethod("listConfigurations", String.class)
-                    .invoke(context.getService(admin), "(" + FILE + "=file:*)");
-            for (var each : Objects.requireNonNullElse(stored, new Object[0])) {
-                var properties =
-                        (Dictionary<?, ?>) type.getMethod("getProperties").invoke(each);
-                var file = Path.of(URI.create(String.valueOf(properties.get(FILE))));
+            var stored = context.getService(found).listConfigurations("(" + FILE + "=file:*)");
+            for (var each : Objects.requireNonNullElse(stored, new Configuration[0])) {
+                var file =
+                        Path.of(URI.create(String.valueOf(each.getProperties().get(FILE))));
                 // The file may belong to another watcher, or the directory may have moved.
                 boolean gone = Files.isDirectory(file.resolveSibling("."))
                         && Files.notExists(file, LinkOption.NOFOLLOW_LINKS)
                         && Files.notExists(directory.resolve(file.getFileName()), LinkOption.NOFOLLOW_LINKS);
                 if (gone && hasEntries(file.resolveSibling(".")) && hasEntries(directory)) {
-                    type.getMethod("delete").invoke(each);
+                    each.delete();
                     LOG.atInfo().addKeyValue("file", file).log("deleted the configuration of a deleted file");
                 } else if (gone) {
                     LOG.atWarn()
@@ -131,10 +130,9 @@ final class ConfigurationFiles {
                                     + " unreadable; mount it, or create any file in it and restart the process");
                 }
             }
-        } catch (InvalidSyntaxException | ReflectiveOperationException | IllegalArgumentException e) {
+        } catch (InvalidSyntaxException | IOException | RuntimeException e) {
             LOG.atWarn()
-                    .addKeyValue(
-                            "error", Objects.requireNonNullElse(e.getCause(), e).toString())
+                    .addKeyValue("error", e)
                     .log("cannot check the stored configurations; those of deleted files stay in effect");
         }
     }
@@ -150,18 +148,13 @@ final class ConfigurationFiles {
             try {
                 var found = context.getAllServiceReferences(INSTALLER, "(objectClass=*.ConfigurationListener)");
                 if (found != null) {
-                    found[0].getBundle()
-                            .loadClass(INSTALLER)
-                            .getMethod("update", File.class)
-                            .invoke(context.getService(found[0]), file);
+                    ((ArtifactInstaller) context.getService(found[0])).update(file);
                     context.ungetService(found[0]);
                 }
-            } catch (InvalidSyntaxException | ReflectiveOperationException e) {
+            } catch (Exception e) {
                 LOG.atWarn()
                         .addKeyValue("file", file)
-                        .addKeyValue(
-                                "error",
-                                Objects.requireNonNullElse(e.getCause(), e).toString())
+                        .addKeyValue("error", e)
                         .log("cannot apply a configuration file; plugins start without it");
             }
         }

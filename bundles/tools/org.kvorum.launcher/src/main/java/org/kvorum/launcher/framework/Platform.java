@@ -26,6 +26,7 @@ import org.kvorum.text.PortableFiles;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.wiring.BundleRevision;
@@ -109,6 +110,8 @@ final class Platform {
         var filter = filter(watched ? unsafeFiles(directory) : List.of());
         files = new ConfigurationFiles(source, filter);
         return Map.ofEntries(
+                Map.entry(Constants.FRAMEWORK_BOOTDELEGATION, ConfigurationFiles.SHARED_PACKAGES),
+                Map.entry(Constants.FRAMEWORK_BUNDLE_PARENT, Constants.FRAMEWORK_BUNDLE_PARENT_FRAMEWORK),
                 Map.entry("felix.cm.dir", store.toString()),
                 Map.entry("felix.fileinstall.dir", source.toString()),
                 // by default, each start creates directories with random names, and tries forever if that fails

@@ -172,11 +172,11 @@ final class PluginFile {
     }
 
     /** Starts the bundle, if there is one, on its own thread. The same failure is logged only once. */
-    void start(BundleContext context) {
+    void start() {
         if (isStarting()) {
             return;
         }
-        var thread = new Thread(() -> startNow(context), "kvorum-plugin-start");
+        var thread = new Thread(this::startNow, "kvorum-plugin-start");
         thread.setDaemon(true);
         starter = thread;
         thread.start();
@@ -205,7 +205,7 @@ final class PluginFile {
         return !thread.isAlive();
     }
 
-    private void startNow(BundleContext context) {
+    private void startNow() {
         var installed = bundle().orElse(null);
         if (installed == null || isActive()) {
             failure = "";
@@ -215,9 +215,6 @@ final class PluginFile {
             installed.start(Bundle.START_TRANSIENT);
             failure = "";
             about(installed).log("started plugin");
-            for (var component : FailedComponents.of(installed, context)) {
-                warn("a component of the plugin has failed", component, REPLACE);
-            }
         } catch (BundleException e) {
             var missing = PACKAGE.matcher(String.valueOf(e.getMessage()));
             boolean lacksPackage = missing.lookingAt();

@@ -244,7 +244,7 @@ public final class Plugins {
         // install all before starting the first one, because they may depend on each other
         plugins.values().stream().filter(wanted::contains).forEach(plugin -> {
             plugin.bundle().ifPresent(beforeStart);
-            plugin.start(context);
+            plugin.start();
         });
         shown = new LinkedHashMap<>(plugins);
     }
