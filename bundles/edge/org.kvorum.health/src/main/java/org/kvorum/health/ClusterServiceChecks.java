@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.health;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
+import org.kvorum.api.client.status.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -23,7 +22,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
         immediate = true)
 public final class ClusterServiceChecks {
     private final BundleContext context;
-    private final Map<Supplier<List<String>>, ServiceRegistration<?>> checks = new ConcurrentHashMap<>();
+    private final Map<ProblemSource, ServiceRegistration<?>> checks = new ConcurrentHashMap<>();
 
     /** Creates the component; the services are bound afterwards. */
     @Activate
@@ -31,14 +30,11 @@ public final class ClusterServiceChecks {
         this.context = context;
     }
 
-    @Reference(
-            target = "(kvorum.problems=*)",
-            cardinality = ReferenceCardinality.MULTIPLE,
-            policy = ReferencePolicy.DYNAMIC)
-    void addService(Supplier<List<String>> problems, Map<String, ?> properties) {
-        var name = "kvorum " + properties.get("kvorum.problems");
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addService(ProblemSource problems, Map<String, ?> properties) {
+        var name = "kvorum " + properties.get(ProblemSource.NAME);
         HealthCheck check = () -> {
-            var now = problems.get();
+            var now = problems.problems();
             return now.isEmpty()
                     ? new Result(Result.Status.OK, "ok")
                     : new Result(Result.Status.WARN, String.join(" ", now));
@@ -54,7 +50,7 @@ public final class ClusterServiceChecks {
                                 }))));
     }
 
-    void removeService(Supplier<List<String>> problems) {
+    void removeService(ProblemSource problems) {
         Optional.ofNullable(checks.remove(problems)).ifPresent(ServiceRegistration::unregister);
     }
 }

@@ -7,12 +7,11 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Dictionary;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.status.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
@@ -29,7 +28,7 @@ final class ClusterServiceChecksTest {
             return fake(ServiceRegistration.class, (registration, unregister, none) -> registered.remove(check));
         }));
         var problems = new ArrayList<String>();
-        Supplier<List<String>> service = () -> problems;
+        ProblemSource service = () -> problems;
 
         checks.addService(service, Map.of("kvorum.problems", "election/jobs"));
         assertThat(registered.get(0).execute().getStatus()).isEqualTo(Result.Status.OK);

@@ -1,30 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.leader;
 
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
-import org.osgi.framework.FrameworkUtil;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the cluster services that are configured but not active, and so cannot report their own problems: because the
@@ -35,34 +25,20 @@ import org.slf4j.LoggerFactory;
         service = {},
         immediate = true)
 public final class InactiveServices {
-    private static final Logger LOG = LoggerFactory.getLogger(InactiveServices.class);
-
-    /** The start of the property {@code kvorum.problems}, by the name of the component and of its bundle. */
-    private static final Map<String, String> KINDS = Map.of(
-            LeaderElection.PID,
-            "election",
-            "org.kvorum.sharedconfig",
-            "sharedconfig",
-            "org.kvorum.frameworks",
-            "frameworks",
-            "org.kvorum.remoteservices",
-            "remoteservices");
+    /** The names of the components. */
+    private static final Pattern SERVICE =
+            Pattern.compile("org\\.kvorum\\.(leader|sharedconfig|frameworks|remoteservices)");
 
     private static final Pattern ELECTION = Pattern.compile("=" + Pattern.quote(Campaign.CONDITION) + "([^)*]+)\\)");
-    private static final long POLL_SECONDS = 2;
 
     private final BundleContext context;
     private final ServiceComponentRuntime scr;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Map<Problem, ServiceRegistration<?>> reported = new HashMap<>();
-    private Set<Problem> found = Set.of();
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-    private record Problem(String service, String text) implements Supplier<List<String>> {
-        @Override
-        public List<String> get() {
-            return List.of(text);
-        }
-    }
+    /** These maps are by the name of the service, and guarded by this. */
+    private final Map<String, Problems> reported = new HashMap<>();
+
+    private Map<String, String> found = Map.of();
 
     /** Creates the component. */
     @Activate
@@ -74,102 +50,71 @@ public final class InactiveServices {
     /** Starts to poll, because SCR has no event for a failed activation. */
     @Activate
     void start() {
-        Tasks.start("inactive", this::run);
-    }
-
-    private void run() {
-        try {
-            do {
+        var unused = Tasks.start("inactive", () -> {
+            while (!Tasks.await(closed, Duration.ofSeconds(2))) {
                 poll();
-            } while (!closed.await(POLL_SECONDS, TimeUnit.SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+            }
+        });
     }
 
     /** A problem counts when two polls have found it, because a client may still be starting. */
     private synchronized void poll() {
-        if (closed.getCount() > 0) {
-            var before = found;
-            try {
-                found = find();
-            } catch (RuntimeException e) {
-                found = Set.of(new Problem("inactive", "The cluster services cannot be checked: " + e + "."));
-            }
-            show(found.stream().filter(before::contains).collect(Collectors.toSet()));
+        var before = found;
+        try {
+            found = closed.isDone() ? Map.of() : find();
+        } catch (RuntimeException e) {
+            found = Map.of("inactive", "The cluster services cannot be checked: " + e + ".");
         }
+        reported.entrySet().stream()
+                .filter(each -> !found.containsKey(each.getKey()))
+                .forEach(each -> each.getValue().close());
+        reported.keySet().retainAll(found.keySet());
+        found.forEach((service, problem) -> {
+            if (problem.equals(before.get(service))) {
+                reported.computeIfAbsent(service, name -> new Problems(context, name))
+                        .set(List.of(problem));
+            }
+        });
     }
 
     @Deactivate
-    synchronized void close() {
-        closed.countDown();
-        show(Set.of());
+    void close() {
+        closed.complete(true);
+        poll();
     }
 
-    private Set<Problem> find() {
-        var bundles = Stream.of(context.getBundles())
-                .filter(bundle -> KINDS.containsKey(String.valueOf(bundle.getSymbolicName()))
-                        || !String.valueOf(bundle.getSymbolicName()).startsWith("org.kvorum."))
-                .toArray(Bundle[]::new);
-        var problems = new HashSet<Problem>();
-        var configured = new HashSet<String>();
-        var unconfigured = new HashSet<Problem>();
-        for (var description : scr.getComponentDescriptionDTOs(bundles)) {
-            for (var each : scr.getComponentConfigurationDTOs(description)) {
-                var kind = KINDS.get(description.name);
-                if (kind == null) {
-                    missingElections(each).forEach(unconfigured::add);
-                    continue;
+    private Map<String, String> find() {
+        // An empty text marks a service that is configured and has no problem.
+        var problems = new HashMap<String, String>();
+        for (var type : scr.getComponentDescriptionDTOs()) {
+            for (var each : scr.getComponentConfigurationDTOs(type)) {
+                if (SERVICE.matcher(type.name).matches()) {
+                    var pid = String.valueOf(each.properties.get("service.pid"));
+                    var problem = "The configuration " + pid + " has no effect: " + Singletons.reason(each) + ".";
+                    boolean inactive = each.failure != null || each.unsatisfiedReferences.length > 0;
+                    problems.put(service(each, pid), inactive ? problem : "");
                 }
-                var pid = String.valueOf(each.properties.get(Constants.SERVICE_PID));
-                var given = String.valueOf(each.properties.getOrDefault("name", ""));
-                var service = pid.equals(description.name) && given.isEmpty()
-                        ? kind
-                        : kind + "/" + (given.isEmpty() ? pid.substring(pid.indexOf('~') + 1) : given);
-                configured.add(service);
-                var state = Dependents.state(each, true);
-                if (state == Dependent.State.FAILED || state == Dependent.State.WAITING) {
-                    problems.add(new Problem(
-                            service,
-                            "The configuration " + pid + " has no effect: " + Dependents.reason(each, state, List.of())
-                                    + "."));
-                }
+                Stream.of(each.unsatisfiedReferences)
+                        .flatMap(reference -> ELECTION.matcher(String.valueOf(reference.target))
+                                .results())
+                        .map(match -> match.group(1))
+                        .forEach(name -> problems.putIfAbsent("election/" + name, unconfigured(type.name, name)));
             }
         }
-        unconfigured.removeIf(each -> configured.contains(each.service()));
-        problems.addAll(unconfigured);
+        problems.values().removeIf(String::isEmpty);
         return problems;
     }
 
-    /** Returns the problems that a component has if the elections that it waits for are not configured. */
-    private static Stream<Problem> missingElections(ComponentConfigurationDTO component) {
-        return Stream.of(component.unsatisfiedReferences)
-                .flatMap(each -> ELECTION.matcher(String.valueOf(each.target)).results())
-                .map(match -> match.group(1))
-                .map(name -> new Problem(
-                        "election/" + name,
-                        "The component " + component.description.name + " requires the election " + name
-                                + ", in which this framework does not campaign. Create " + LeaderElection.PID + "-"
-                                + name + ".cfg, correct the name, or disable the component."));
+    /** Returns the name under which the service reports its problems while it is active. */
+    private static String service(ComponentConfigurationDTO component, String pid) {
+        var kind = component.description.name.replace("org.kvorum.", "").replace("leader", "election");
+        var given = String.valueOf(component.properties.getOrDefault("name", ""));
+        var name = given.isEmpty() ? pid.substring(pid.indexOf('~') + 1) : given;
+        return name.equals(component.description.name) ? kind : kind + "/" + name;
     }
 
-    private void show(Set<Problem> problems) {
-        reported.forEach((problem, service) -> {
-            if (!problems.contains(problem)) {
-                service.unregister();
-            }
-        });
-        reported.keySet().retainAll(problems);
-        for (var problem : problems) {
-            if (!reported.containsKey(problem)) {
-                LOG.atWarn().addKeyValue("problem", problem.text()).log("a cluster service is not active");
-                reported.put(
-                        problem,
-                        context.registerService(
-                                Supplier.class,
-                                problem,
-                                FrameworkUtil.asDictionary(Map.of(Problems.PROPERTY, problem.service()))));
-            }
-        }
+    private static String unconfigured(String component, String election) {
+        return "The component " + component + " requires the election " + election + ", in which this framework does"
+                + " not campaign. Create " + LeaderElection.PID + "-" + election + ".cfg, or correct the name.";
     }
 }

@@ -26,7 +26,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
@@ -52,7 +51,7 @@ public final class LiveFrameworks {
 
     private final BundleContext context;
     private final Client client;
-    private final ServiceComponentRuntime scr;
+
     private Connectivity connectivity;
     private RecipeSupervisor<?> own;
     private RecipeSupervisor<?> all;
@@ -90,11 +89,9 @@ public final class LiveFrameworks {
                             name = "client",
                             cardinality = ReferenceCardinality.AT_LEAST_ONE,
                             policyOption = ReferencePolicyOption.GREEDY)
-                    List<Client> clients,
-            @Reference(name = "scr") ServiceComponentRuntime scr) {
+                    List<Client> clients) {
         this.context = context;
         this.client = ClientServices.only(clients);
-        this.scr = scr;
     }
 
     @Activate
@@ -109,7 +106,7 @@ public final class LiveFrameworks {
         own = RecipeSupervisor.register(client, put, ttl, LiveFrameworks::failed)
                 .start(registration -> announcement = registration);
         all = RecipeSupervisor.follow(client, config.prefix(), this::changed, LiveFrameworks::failed);
-        connectivity = new Connectivity(context, client, scr, key, timeout);
+        connectivity = new Connectivity(context, client, key, timeout);
     }
 
     /** Returns the name of the framework's first member, or else its UUID. */
@@ -152,7 +149,7 @@ public final class LiveFrameworks {
         }
         all.close();
         var last = announcement;
-        if (last != null && !Tasks.awaitRelease(last.release())) {
+        if (last != null && !Tasks.await(last.release(), Tasks.RELEASE_TIMEOUT)) {
             LOG.atWarn().log("failed to leave the list of frameworks; this one stays in it for the TTL");
         }
         own.close();

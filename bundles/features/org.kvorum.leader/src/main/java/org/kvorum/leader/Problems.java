@@ -1,54 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.leader;
 
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.function.Supplier;
+import org.kvorum.api.client.status.ProblemSource;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The current problems of an election. Logs each new one. One thread updates them; reading never blocks. */
-final class Problems implements Supplier<List<String>> {
-    static final String PROPERTY = "kvorum.problems";
-
+/** Shows the problems of one cluster service in the log output and as a service. One thread sets them. */
+final class Problems implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
 
-    /** An ordinary start or transfer is over within this time. */
-    private static final Duration GRACE = Duration.ofSeconds(3);
-
-    private final String election;
-    private final Map<String, Long> since = new HashMap<>();
+    private final String name;
+    private final ServiceRegistration<?> service;
     private volatile List<String> current = List.of();
 
-    Problems(String election) {
-        this.election = election;
+    Problems(BundleContext context, String name) {
+        this.name = name;
+        service = context.registerService(ProblemSource.class, this, FrameworkUtil.asDictionary(Map.of(NAME, name)));
     }
 
-    /** Replaces the problems. Those that are only {@code suspected} count when they have lasted for a while. */
-    void update(List<String> certain, List<String> suspected, long now) {
-        since.keySet().retainAll(suspected);
-        var all = new TreeSet<>(certain);
-        for (var problem : suspected) {
-            if (now - since.computeIfAbsent(problem, added -> now) >= GRACE.toNanos()) {
-                all.add(problem);
-            }
-        }
-        for (var problem : all) {
-            if (!current.contains(problem)) {
-                LOG.atWarn()
-                        .addKeyValue("election", election)
-                        .addKeyValue("problem", problem)
-                        .log("an election has a problem");
-            }
-        }
-        current = List.copyOf(all);
+    void set(List<String> problems) {
+        problems.stream().filter(each -> !current.contains(each)).forEach(each -> LOG.atWarn()
+                .addKeyValue("service", name)
+                .addKeyValue("problem", each)
+                .log("a cluster service has a problem"));
+        current = List.copyOf(problems);
     }
 
     @Override
-    public List<String> get() {
+    public List<String> problems() {
         return current;
+    }
+
+    void close() {
+        service.unregister();
     }
 }

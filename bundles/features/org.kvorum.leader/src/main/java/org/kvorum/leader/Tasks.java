@@ -2,44 +2,54 @@
 package org.kvorum.leader;
 
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.LoggerFactory;
 
 /** Runs what application code can block. Each task has its own thread, so that none waits for another. */
 final class Tasks {
-    static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
+    /** How long a service that stops waits for components, and then for the deletion of its key. */
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(30), RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final String PREFIX = "kvorum-condition-";
-
-    private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
+    interface Task {
+        void run() throws Exception;
+    }
 
     private Tasks() {}
 
-    static Thread start(String name, Runnable task) {
-        var thread = new Thread(task, PREFIX + name);
+    /** Completes normally when the task has ended. A failure is logged. */
+    static CompletableFuture<?> start(String name, Task task) {
+        var ended = new CompletableFuture<Boolean>();
+        var thread = new Thread(() -> {
+            try {
+                task.run();
+            } catch (Exception e) {
+                LoggerFactory.getLogger(Tasks.class).error("a task of a cluster service has failed", e);
+            } finally {
+                ended.complete(true);
+            }
+        });
+        thread.setName("kvorum-condition-" + name);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((failed, error) ->
-                LOG.atError().addKeyValue("task", name).setCause(error).log("a task of a cluster service has failed"));
         thread.start();
-        return thread;
+        return ended;
     }
 
-    /** Waits for the deletion of keys, because the member may stop next. Returns whether it has succeeded. */
-    static boolean awaitRelease(CompletableFuture<?> release) {
-        return release.handle((done, failure) -> failure == null)
-                .completeOnTimeout(false, RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-    }
-
-    /** Returns whether the thread has ended within the timeout. */
-    static boolean join(Thread thread, Duration timeout) {
+    /** Returns whether the future has succeeded within the timeout. */
+    static boolean await(CompletableFuture<?> future, Duration timeout) {
         try {
-            thread.join(timeout.toMillis());
+            future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException | CancellationException e) {
+            return false;
         } catch (InterruptedException e) {
+            // An interrupt must not let a service stop before its components.
+            boolean succeeded = await(future, timeout);
             Thread.currentThread().interrupt();
+            return succeeded;
         }
-        return !thread.isAlive();
     }
 }

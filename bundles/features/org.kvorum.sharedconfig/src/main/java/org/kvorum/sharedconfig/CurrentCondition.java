@@ -24,7 +24,7 @@ import org.osgi.framework.ServiceRegistration;
  * are applied. Thread-safe; components are never called with a lock.
  */
 final class CurrentCondition {
-    /** The package is not imported, because Karaf does not export it. */
+    /** The import of the package is optional, because Karaf does not export it. */
     private static final String TYPE = "org.osgi.service.condition.Condition";
 
     private static final String ID = "osgi.condition.id";

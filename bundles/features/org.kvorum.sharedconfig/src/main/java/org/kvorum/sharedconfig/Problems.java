@@ -8,14 +8,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import org.kvorum.api.client.status.ProblemSource;
 import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.concurrent.Cancellable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The current problems of a subscription. Each is logged when it appears. Thread-safe; never waits for other code. */
-final class Problems implements Supplier<List<String>> {
+final class Problems implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
     private static final Duration SLOW = Duration.ofSeconds(5);
 
@@ -64,7 +64,7 @@ final class Problems implements Supplier<List<String>> {
 
     /** Omits the messages of the JSON parser, because they may quote a secret. */
     @Override
-    public List<String> get() {
+    public List<String> problems() {
         return byName().entrySet().stream()
                 .map(each -> each.getKey() + ": " + each.getValue().replaceFirst("(?s)^(invalid, [^:]*):.*", "$1"))
                 .toList();

@@ -18,12 +18,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.KvEntry;
+import org.kvorum.api.client.status.ProblemSource;
+import org.kvorum.api.client.status.SubscriptionStatus;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.ClientRuntime;
 import org.osgi.framework.BundleContext;
@@ -54,12 +55,11 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = SharedConfigurations.PID,
-        service = Supplier.class,
+        service = SubscriptionStatus.class,
         immediate = true,
-        property = "kvorum.status=sharedconfig",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SharedConfigurations.Config.class, factory = true)
-public final class SharedConfigurations implements Supplier<List<List<Object>>> {
+public final class SharedConfigurations implements SubscriptionStatus {
     static final String PID = "org.kvorum.sharedconfig";
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedConfigurations.class);
@@ -93,7 +93,7 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
     private volatile boolean retry;
 
     /** The rows of the PIDs that had no problem in the last pass. */
-    private volatile List<List<Object>> status;
+    private volatile List<Item> status;
 
     /** Runs the passes. The fields below belong to it. */
     private final Executor serial;
@@ -176,9 +176,9 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
     @Activate
     void start(BundleContext context) throws InvalidSyntaxException {
         registrations.add(context.registerService(
-                Supplier.class,
+                ProblemSource.class,
                 problems,
-                FrameworkUtil.asDictionary(Map.of("kvorum.problems", "sharedconfig/" + subscription))));
+                FrameworkUtil.asDictionary(Map.of(ProblemSource.NAME, "sharedconfig/" + subscription))));
         if (!keys.prefix().endsWith("/") || keys.allowed().isEmpty()) {
             problems.set(this, Map.of(ownPid, "needs a prefix that ends with a slash, and the allow list pids"));
             return;
@@ -246,19 +246,16 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
         }
     }
 
-    /**
-     * Returns the rows for the shell command {@code sharedconfig}. They have the names of properties, but no values.
-     */
     @Override
-    public List<List<Object>> get() {
-        var rows = new ArrayList<List<Object>>();
+    public List<Item> items() {
+        var rows = new ArrayList<Item>();
         problems.byName().forEach((name, problem) -> rows.add(row(name, "not applied", problem)));
         rows.addAll(status);
         return rows;
     }
 
-    private List<Object> row(String name, String state, String details) {
-        return List.of(keys.prefix(), name, state, details);
+    private Item row(String name, String state, String details) {
+        return new Item(keys.prefix(), name, state, details);
     }
 
     private interface Step {
@@ -289,7 +286,7 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
             attempt(keys.prefix(), this::applyAll);
             attempt(keys.prefix(), deliveries::sendMarkers);
             problems.set(SharedConfigurations.this, found);
-            var rows = new ArrayList<List<Object>>();
+            var rows = new ArrayList<Item>();
             desired.configurations().forEach((pid, definition) -> {
                 if (!found.containsKey(pid) && !found.containsKey(keys.prefix())) {
                     var names = String.join(", ", definition.properties().keySet());

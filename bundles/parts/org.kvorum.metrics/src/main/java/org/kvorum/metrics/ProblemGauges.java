@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import org.kvorum.api.client.status.ProblemSource;
 import org.kvorum.api.telemetry.Metrics;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -20,7 +20,7 @@ public final class ProblemGauges {
     private static final String NAME = "kvorum_cluster_service_problems";
 
     private final List<Metrics> registries = new ArrayList<>();
-    private final Map<Supplier<List<String>>, String> services = new ConcurrentHashMap<>();
+    private final Map<ProblemSource, String> services = new ConcurrentHashMap<>();
 
     /** Creates the component; the services are bound afterwards. */
     public ProblemGauges() {}
@@ -35,16 +35,13 @@ public final class ProblemGauges {
         registries.remove(registry);
     }
 
-    @Reference(
-            target = "(kvorum.problems=*)",
-            cardinality = ReferenceCardinality.MULTIPLE,
-            policy = ReferencePolicy.DYNAMIC)
-    synchronized void addService(Supplier<List<String>> problems, Map<String, ?> properties) {
-        services.put(problems, String.valueOf(properties.get("kvorum.problems")));
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    synchronized void addService(ProblemSource problems, Map<String, ?> properties) {
+        services.put(problems, String.valueOf(properties.get(ProblemSource.NAME)));
         registries.forEach(this::show);
     }
 
-    synchronized void removeService(Supplier<List<String>> problems) {
+    synchronized void removeService(ProblemSource problems) {
         services.remove(problems);
         registries.forEach(this::show);
     }
@@ -58,7 +55,7 @@ public final class ProblemGauges {
                     List.of("name", name),
                     () -> services.entrySet().stream()
                             .filter(each -> each.getValue().equals(name))
-                            .mapToInt(each -> each.getKey().get().size())
+                            .mapToInt(each -> each.getKey().problems().size())
                             .sum());
         }
     }

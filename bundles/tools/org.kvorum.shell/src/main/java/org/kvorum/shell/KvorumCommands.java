@@ -295,11 +295,7 @@ public final class KvorumCommands {
     /** Shows the shared configurations. */
     @Descriptor("sharedconfig: shows the shared configurations of this framework, and why one is not applied")
     public void sharedconfig(CommandSession session, String[] words) {
-        own(
-                session,
-                "sharedconfig",
-                words,
-                given -> PlatformCommand.status(context, "sharedconfig", "prefix", "name", "state", "detail"));
+        own(session, "sharedconfig", words, given -> PlatformCommand.subscriptions(context));
     }
 
     /** Runs {@code snapshot save}. */

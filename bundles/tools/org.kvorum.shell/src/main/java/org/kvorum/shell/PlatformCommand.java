@@ -9,8 +9,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.status.SubscriptionStatus;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.concurrent.Uninterruptible;
 import org.kvorum.settings.MemberSettings;
@@ -150,13 +152,28 @@ final class PlatformCommand {
         }
     }
 
-    /** Returns the rows that the optional bundles supply as services with the property {@code kvorum.status}. */
-    static Rows status(BundleContext context, String kind, String... headers) {
+    /** Returns the rows of the command {@code sharedconfig}. */
+    static Rows subscriptions(BundleContext context) {
+        return status(
+                context,
+                SubscriptionStatus.class,
+                subscription -> subscription.items().stream()
+                        .map(item -> List.of(item.prefix(), item.name(), item.state(), item.detail())),
+                "prefix",
+                "name",
+                "state",
+                "detail");
+    }
+
+    /** Returns the sorted rows of all cluster services of a type. */
+    static <T> Rows status(
+            BundleContext context, Class<T> type, Function<T, Stream<List<?>>> cells, String... headers) {
         var all = new ArrayList<List<?>>();
-        for (ServiceReference<?> service : services(context, Supplier.class, "(kvorum.status=" + kind + ")")) {
-            if (context.getService(service) instanceof Supplier<?> supplier) {
+        for (var service : services(context, type, null)) {
+            var instance = context.getService(service);
+            if (instance != null) {
                 try {
-                    ((List<?>) supplier.get()).forEach(row -> all.add((List<?>) row));
+                    cells.apply(instance).forEach(all::add);
                 } finally {
                     context.ungetService(service);
                 }

@@ -62,7 +62,7 @@ final class KarafCluster implements AutoCloseable {
     String run(String arguments) throws IOException, InterruptedException {
         return checkout.run("""
                 export CLUSTER_DIR= ELECTION_TIMEOUT=%s CLIENT_PORTS='%s' PEER_PORTS='%s' ADVERTISED_PEER_PORTS='%s'
-                export SSH_PORTS='%s' REPOSITORIES='%s@id=built@snapshots,%s@id=local'
+                export SSH_PORTS='%s' FRAMEWORKS='%s' REPOSITORIES='%s@id=built@snapshots,%s@id=local'
                 %s/cluster %s
                 """.formatted(
                         electionTimeout,
@@ -70,6 +70,8 @@ final class KarafCluster implements AutoCloseable {
                         words(peerPorts),
                         words(proxyPorts),
                         words(sshPorts),
+                        // The script downloads Equinox.
+                        Checkout.isOffline() ? "" : "felix equinox equinox",
                         Checkout.setting("repository.built").toUri(),
                         Checkout.setting("repository.local").toUri(),
                         EXAMPLE,

@@ -157,14 +157,9 @@ final class ClusterServicesTest {
         }
     }
 
-    /** Returns the rows of a shell command. */
-    private static String status(KvorumFramework framework, String command) throws Exception {
-        var context = framework.context();
-        return context.getService(context.getServiceReferences(Supplier.class, "(kvorum.status=" + command + ")")
-                        .iterator()
-                        .next())
-                .get()
-                .toString();
+    private static String subscription(KvorumFramework framework) throws Exception {
+        return StatusServices.call(framework.context(), "(objectClass=*.SubscriptionStatus)", "items")
+                .replace("state=", "");
     }
 
     private static boolean has(KvorumFramework framework, String filter) throws Exception {
@@ -216,8 +211,9 @@ final class ClusterServicesTest {
         await("the first leads", () -> active.containsKey(first));
         configure(second, "org.kvorum.leader-jobs", "ttl=10");
         await("the second waits", () -> keys.range("osgi/elections/jobs/").size() == 2);
-        var row = "[[jobs, a, " + tokens.get(0) + ", 2, candidate]]";
-        await("the second shows " + row, () -> status(second, "elections").equals(row));
+        var row = "Standing[leader=a, token=" + tokens.get(0) + ", candidates=2] candidate";
+        await("the second shows " + row, () -> StatusServices.election(second.context())
+                .equals(row));
         Files.delete(file);
         await("the second leads, long before the TTL", () -> active.containsKey(second));
 
@@ -365,7 +361,7 @@ final class ClusterServicesTest {
         assertThat(configuration(first, "app.queue~orders")).isNotEmpty();
         // A pass writes the configurations first, and reports when the components have them.
         for (var row : List.of("conf/app.bad, not applied", "app.db, not applied", "app.mark, applied")) {
-            await(row, () -> status(first, "sharedconfig").contains(row));
+            await(row, () -> subscription(first).contains(row));
         }
         await("the invalid key is logged", () -> log().contains("conf/app.bad"));
         commit("app.bad", "");

@@ -24,7 +24,12 @@ final class ComponentRecords {
         SLOW,
         THROW,
         HANG,
-        NO_REFERENCE
+        HANG_IN_DEACTIVATION,
+        NO_REFERENCE;
+
+        boolean hangs() {
+            return this == HANG || this == HANG_IN_DEACTIVATION;
+        }
     }
 
     private final boolean leasesExpire;
@@ -40,7 +45,7 @@ final class ComponentRecords {
      * Creates empty records.
      *
      * @param leasesExpire whether singletons of different frameworks may overlap briefly, as cluster-services.md allows
-     *     for a process that is slow after a loss. Otherwise only an activation that has hung may overlap.
+     *     for a process that is slow after a loss.
      */
     ComponentRecords(boolean leasesExpire) {
         this.leasesExpire = leasesExpire;
@@ -77,6 +82,8 @@ final class ComponentRecords {
         /** The fault of the last activation. */
         volatile Fault activation = Fault.NONE;
 
+        volatile boolean hanging;
+
         private Recorder(String framework, String component) {
             this.framework = framework;
             this.component = component;
@@ -93,6 +100,7 @@ final class ComponentRecords {
             if (now == Fault.SLOW) {
                 sleep(500);
             }
+            hang(now, Fault.HANG_IN_DEACTIVATION);
             value = event.equals("modify") ? argument : null;
         }
 
@@ -101,12 +109,9 @@ final class ComponentRecords {
             if (now == Fault.THROW) {
                 throw new IllegalStateException("an injected fault");
             }
-            boolean hanging = now == Fault.HANG;
-            while (hanging && fault == Fault.HANG) {
-                sleep(50);
-            }
+            hang(now, Fault.HANG);
             synchronized (ComponentRecords.this) {
-                if (SINGLETONS.contains(component) && !hanging) {
+                if (SINGLETONS.contains(component)) {
                     checkExclusive();
                     if (!argument.isEmpty()) {
                         checkToken(Long.parseLong(argument));
@@ -116,11 +121,18 @@ final class ComponentRecords {
             }
         }
 
+        private void hang(Fault now, Fault kind) {
+            while (now == kind && fault == kind) {
+                hanging = true;
+                sleep(50);
+            }
+            hanging = false;
+        }
+
         private void checkExclusive() {
             for (var other : recorders) {
                 if (other.component.equals(component)
                         && other.value != null
-                        && other.activation != Fault.HANG
                         && (!leasesExpire || other.framework.equals(framework))) {
                     violate(this + " overlaps with " + other);
                 }

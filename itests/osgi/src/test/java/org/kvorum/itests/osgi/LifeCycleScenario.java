@@ -24,7 +24,6 @@ import org.kvorum.itests.support.Relay;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.FrameworkUtil;
-import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceRegistration;
 
 /**
@@ -61,6 +60,7 @@ final class LifeCycleScenario {
     private final ComponentRecords records;
     private final SplittableRandom random;
     private final String namespace;
+    private final boolean equinox;
     private final List<Node> nodes = new ArrayList<>();
 
     /** The values of the keys below the prefix of the subscription. */
@@ -73,6 +73,7 @@ final class LifeCycleScenario {
         this.records = records;
         this.random = new SplittableRandom(seed);
         this.namespace = seed + "/";
+        this.equinox = seed % 2 == 0;
     }
 
     void run() throws Exception {
@@ -166,9 +167,7 @@ final class LifeCycleScenario {
             Thread.sleep(100);
             var broken = new ArrayList<>(records.violations());
             boolean permanent = !broken.isEmpty();
-            for (var singleton : SINGLETONS) {
-                checkSingleton(singleton, broken);
-            }
+            checkElection(broken);
             for (var node : nodes) {
                 node.check(repaired, broken);
             }
@@ -182,25 +181,29 @@ final class LifeCycleScenario {
         }
     }
 
-    /** The singletons of an election run together. So if no framework can run all, a reported problem is enough. */
-    private void checkSingleton(String singleton, List<String> broken) throws Exception {
-        var candidates =
-                nodes.stream().filter(node -> node.has(LEADER, singleton)).toList();
+    /**
+     * If a framework can run the singletons that it has, exactly one runs its own. Otherwise each candidate reports a
+     * problem. A framework in which one hangs must report that, and may keep the lock or its singletons.
+     */
+    private void checkElection(List<String> broken) throws Exception {
+        var hanging = nodes.stream().filter(Node::hangs).toList();
         var running = nodes.stream()
-                .filter(node -> node.component(singleton).value != null)
+                .filter(node -> !hanging.contains(node) && !node.running().isEmpty())
                 .toList();
-        if (running.size() > 1 || !candidates.containsAll(running)) {
-            broken.add(singleton + " runs in " + running + ", and the candidates are " + candidates);
-        } else if (running.isEmpty()) {
-            var possible = SINGLETONS.stream()
-                    .filter(each -> nodes.stream().anyMatch(node -> node.canRun(each)))
-                    .toList();
-            for (var node : candidates) {
-                if (node.canRun(singleton) && possible.stream().allMatch(node::canRun)) {
-                    broken.add(singleton + " runs nowhere, although " + node + " can run it");
-                } else if (!node.framework.problems("election/jobs").contains(singleton)) {
-                    broken.add(node + " does not report " + singleton);
-                }
+        var able = nodes.stream().filter(Node::canLead).toList();
+        boolean settled = running.size() == 1
+                && able.containsAll(running)
+                && running.get(0).running().equals(running.get(0).singletons());
+        boolean excused = able.isEmpty() || hanging.stream().anyMatch(node -> node.connected);
+        if (!settled && !(running.isEmpty() && excused)) {
+            broken.add("singletons run in " + running + ", and all could in " + able);
+        }
+        for (var node : nodes) {
+            var problems = node.framework.problems("election/jobs");
+            if (hanging.contains(node) && !problems.matches(".*has not (returned|finished).*")) {
+                broken.add(node + " does not report its hang");
+            } else if (able.isEmpty() && hanging.isEmpty() && node.has(LEADER, LEADER) && problems.isEmpty()) {
+                broken.add(node + " does not report why it cannot lead");
             }
         }
     }
@@ -221,7 +224,7 @@ final class LifeCycleScenario {
 
         Node(String name) throws IOException {
             this.name = name;
-            framework = new LightFramework(fixture.directory().resolve(namespace + name), fixture.libraries());
+            framework = new LightFramework(fixture.directory().resolve(namespace + name), fixture.libraries(), equinox);
             relay = new Relay(fixture.url());
             Stream.of(SINGLETONS, PIDS, List.of(GATE))
                     .flatMap(List::stream)
@@ -246,29 +249,47 @@ final class LifeCycleScenario {
             return connected && started.containsAll(List.of(CLIENT, service, application));
         }
 
-        boolean canRun(String component) {
+        List<String> singletons() {
+            return SINGLETONS.stream().filter(started::contains).toList();
+        }
+
+        List<String> running() {
+            return SINGLETONS.stream()
+                    .filter(each -> component(each).value != null)
+                    .toList();
+        }
+
+        boolean hangs() {
+            return SINGLETONS.stream().anyMatch(each -> component(each).hanging);
+        }
+
+        boolean canLead() {
+            return !singletons().isEmpty() && singletons().stream().allMatch(this::canRun);
+        }
+
+        private boolean canRun(String component) {
             var state = component(component);
             return has(LEADER, component)
-                    && (state.value != null || state.fault == Fault.NONE || state.fault == Fault.SLOW);
+                    && (state.value != null
+                            || !Set.of(Fault.THROW, Fault.HANG, Fault.NO_REFERENCE)
+                                    .contains(state.fault));
         }
 
         /** Records an action that may activate components on its own thread, or wait for them. So it ends all hangs. */
         private void begin(String action) {
             records.note(name + ": " + action);
             for (var each : components.values()) {
-                if (each.fault == Fault.HANG) {
+                if (each.fault.hangs()) {
                     records.note(each + " no longer hangs");
                     each.fault = Fault.NONE;
                 }
             }
         }
 
-        void inject(String component, Fault chosen) {
-            // If its own reference disappears during a constructor, SCR loses the instance, also without Kvorum.
-            var fault = chosen == Fault.NO_REFERENCE && component.equals(REPORT) ? Fault.THROW : chosen;
+        void inject(String component, Fault fault) {
             if (fault == Fault.NO_REFERENCE || component(component).fault == Fault.NO_REFERENCE) {
                 begin("change the reference of " + component);
-                component(component).fault = fault == Fault.HANG ? Fault.NONE : fault;
+                component(component).fault = fault.hangs() ? Fault.NONE : fault;
                 updateReferences();
             }
             records.note(name + ": the fault of " + component + " is " + fault);
@@ -324,9 +345,9 @@ final class LifeCycleScenario {
             }
         }
 
-        void transfer() throws InvalidSyntaxException {
+        void transfer() throws Exception {
             records.note(name + ": transfer");
-            records.note(name + ": " + framework.transfer("jobs"));
+            records.note(name + ": " + framework.transfer(ComponentRecords.TTL));
         }
 
         void configure() throws IOException {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Searches for a break of the promise of the cluster services: if some connected framework can run a singleton, exactly
- * one does, and each component ends up with the current configuration. Otherwise an operator is told. See
+ * Searches for a break of the promise of the cluster services: if some connected framework can run its singletons,
+ * exactly one does, and each component ends up with the current configuration. Otherwise an operator is told. See
  * itests/README.md for the system properties.
  */
 @Tag("full")

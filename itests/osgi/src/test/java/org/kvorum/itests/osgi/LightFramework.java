@@ -16,12 +16,11 @@ import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.felix.framework.FrameworkFactory;
@@ -32,13 +31,12 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
-import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
- * A Felix framework with the cluster services and a network client. It keeps its bundles and configurations when it
- * restarts. Not thread-safe.
+ * A Felix or Equinox framework with the cluster services and a network client. It keeps its bundles and configurations
+ * when it restarts. Not thread-safe.
  */
 final class LightFramework {
     private static final String LIBRARIES =
@@ -64,8 +62,13 @@ final class LightFramework {
         /** The framework properties with which the system bundle stands in for the passive bundles. */
         private final Map<String, String> exports = new HashMap<>();
 
+        /** Equinox has other versions of some classes of Felix, so it is not on the class path. */
+        private final URLClassLoader equinox;
+
         Libraries() throws IOException {
             super(new URL[0], getPlatformClassLoader());
+            equinox = new URLClassLoader(
+                    new URL[] {Path.of("target/equinox.jar").toUri().toURL()}, this);
             for (var jar : Stream.concat(Distribution.bundles().stream(), Distribution.platform().stream())
                     .toList()) {
                 var name = Distribution.symbolicName(jar);
@@ -95,9 +98,16 @@ final class LightFramework {
         protected Class<?> findClass(String name) throws ClassNotFoundException {
             return CORE.matcher(name).matches() ? Class.forName(name) : super.findClass(name);
         }
+
+        @Override
+        public void close() throws IOException {
+            try (equinox) {
+                super.close();
+            }
+        }
     }
 
-    LightFramework(Path directory, Libraries libraries) throws IOException {
+    LightFramework(Path directory, Libraries libraries, boolean equinox) throws IOException {
         this.directory = directory;
         this.libraries = libraries;
         var settings = new HashMap<String, Object>(libraries.exports);
@@ -128,7 +138,17 @@ final class LightFramework {
         settings.put("felix.fileinstall.enableConfigSave", "false");
         // Without a Log Service, SCR prints each injected exception.
         settings.put("ds.log.enabled", String.valueOf(Boolean.getBoolean("kvorum.verbose")));
-        framework = new FrameworkFactory().newFramework(settings);
+        framework = equinox ? equinox(settings, libraries.equinox) : new FrameworkFactory().newFramework(settings);
+    }
+
+    private static Framework equinox(Map<String, Object> settings, ClassLoader loader) {
+        var strings = new HashMap<String, String>();
+        settings.forEach((name, value) -> strings.put(name, value.toString()));
+        strings.put(Constants.FRAMEWORK_BUNDLE_PARENT, Constants.FRAMEWORK_BUNDLE_PARENT_FRAMEWORK);
+        return ServiceLoader.load(org.osgi.framework.launch.FrameworkFactory.class, loader)
+                .findFirst()
+                .orElseThrow()
+                .newFramework(strings);
     }
 
     void start() throws BundleException {
@@ -201,27 +221,18 @@ final class LightFramework {
     }
 
     /** Does what {@code elections transfer} does, and returns its result or its error. */
-    @SuppressWarnings("unchecked")
-    String transfer(String election) throws InvalidSyntaxException {
-        var found = context().getServiceReferences(Function.class.getName(), "(kvorum.transfer=" + election + ")");
+    String transfer(Duration timeout) throws Exception {
         try {
-            return found != null && context().getService(found[0]) instanceof Function<?, ?> service
-                    ? "the new leader is " + ((Function<Duration, String>) service).apply(ComponentRecords.TTL)
-                    : "no election";
-        } catch (IllegalStateException refused) {
-            return String.valueOf(refused.getMessage());
+            return "the new leader is " + StatusServices.call(context(), StatusServices.ELECTION, "transfer", timeout);
+        } catch (InvocationTargetException refused) {
+            assertThat(refused).hasCauseExactlyInstanceOf(IllegalStateException.class);
+            return String.valueOf(refused.getCause());
         }
     }
 
     /** Returns what an operator is told about the elections or subscriptions that match a pattern; empty if nothing. */
-    String problems(String subject) throws InvalidSyntaxException {
-        var all = new StringBuilder();
-        var found = context().getServiceReferences(Supplier.class.getName(), "(kvorum.problems=" + subject + ")");
-        for (int i = 0; found != null && i < found.length; i++) {
-            if (context().getService(found[i]) instanceof Supplier<?> service) {
-                ((List<?>) service.get()).forEach(problem -> all.append(problem).append("; "));
-            }
-        }
-        return all.toString();
+    String problems(String subject) throws Exception {
+        return StatusServices.call(context(), "(kvorum.problems=" + subject + ")", "problems")
+                .replace("[]", "");
     }
 }

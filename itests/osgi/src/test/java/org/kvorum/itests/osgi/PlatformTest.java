@@ -250,13 +250,13 @@ class PlatformTest {
         }
         shell.run("put c/app {\"port\":1}");
 
-        shell.await("elections", shown -> shown.matches("(?s).*jobs +m +\\d+ +1 +leader.*leader~bad +invalid.*"));
+        shell.await("elections", shown -> shown.matches("(?s).*jobs +0 +0 +standby.*leader~bad +invalid.*"));
         shell.await("sharedconfig", shown -> shown.matches("(?s).*c/ +app +applied +port.*"));
         assertThat(shell.run("platform")).containsPattern("org.kvorum.leader~bad +failed .*at least 1 second");
-        assertThat(shell.run("elections transfer jobs")).contains("no other framework can run");
+        assertThat(shell.run("elections transfer jobs")).contains("no successor campaigns");
         assertThat(shell.run("elections transfer none")).contains("has no election none");
 
-        shell.await("elections", shown -> shown.contains("Nothing in the leader requires"));
+        shell.await("elections", shown -> shown.contains("No component requires"));
         var client = new JsonClient(framework.seat().clientUrl());
         assertThat(client.get("/metrics")).contains("kvorum_cluster_service_problems{name=\"election/jobs\"} 1");
         assertThat(client.get("/health")).contains("true");

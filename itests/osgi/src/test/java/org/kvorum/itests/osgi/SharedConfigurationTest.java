@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -371,10 +370,7 @@ final class SharedConfigurationTest {
     }
 
     private String problems() throws Exception {
-        var found = framework.context().getAllServiceReferences(null, "(kvorum.problems=sharedconfig/app)");
-        return found != null && framework.context().getService(found[0]) instanceof Supplier<?> service
-                ? service.get().toString()
-                : "";
+        return StatusServices.call(framework.context(), "(kvorum.problems=sharedconfig/app)", "problems");
     }
 
     private Map<Object, Object> stored(String pid) throws Exception {

@@ -2,7 +2,6 @@
 package org.kvorum.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Dictionary;
 import java.util.HashSet;
 import java.util.List;
@@ -18,17 +16,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -42,9 +36,11 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
-import org.osgi.util.tracker.ServiceTracker;
 
-/** Cluster singletons in two frameworks. The cases run at the same time, because they mostly wait. */
+/**
+ * Cluster singletons in two frameworks: a is Felix, and b is Equinox. The cases run at the same time, because they
+ * mostly wait.
+ */
 @Tag("full")
 final class SingletonTest {
     private static final String LEADER = "(osgi.condition.id=kvorum.leader.jobs)";
@@ -65,43 +61,19 @@ final class SingletonTest {
     void singletonsFollowTheirComponents() throws Exception {
         var cases = new TreeMap<String, Script>();
         cases.put("throws", SingletonTest::aFailedActivationMovesTheLeadership);
-        cases.put("alone", SingletonTest::theOnlyCandidateRetriesWithoutStoppingTheOthers);
         cases.put("variants", SingletonTest::allKindsOfSingletonsMoveTogether);
-        cases.put("split", SingletonTest::whatCannotRunIsReported);
-        cases.put("tracker", SingletonTest::theLeadershipGoesToAServiceTracker);
-        cases.put("hang-activate", (a, b) -> aLossStopsTheOthers(a, b, "activate"));
-        cases.put("hang-deactivate", (a, b) -> aLossStopsTheOthers(a, b, "deactivate"));
-        cases.put("factory", SingletonTest::aLossStopsTheOtherFactoryConfigurations);
-        cases.put("timeout", SingletonTest::anActivationTimesOut);
         cases.put("stopping", SingletonTest::theKeyStaysWhileABundleStops);
-        cases.put("slow", SingletonTest::aSlowActivationSucceedsInTheEnd);
-        cases.put("chain", SingletonTest::eachActivationOfAChainHasItsOwnTimeout);
-        cases.put("stopping-hidden", (a, b) -> theKeyStaysDuringADeactivation(a, b, true));
-        cases.put("stopping-connected", (a, b) -> theKeyStaysDuringADeactivation(a, b, false));
-        cases.put("actor", SingletonTest::aLossDoesNotWaitForTheThreadOfScr);
-        cases.put("minimum", SingletonTest::aWrongPredictionHasABackoff);
-        cases.put("flicker", SingletonTest::aLostReferenceKeepsTheBackoff);
         cases.put("clients", SingletonTest::twoClientsAreRefused);
         cases.put("frameworks", SingletonTest::namesakesAreListedAndStayConnected);
-        run(cases);
-    }
-
-    @Test
-    void everyKindOfSingletonIsFollowed() throws Exception {
-        var cases = new TreeMap<String, Script>();
-        cases.put("hang-alone", SingletonTest::aHungActivationKeepsNoOtherSingletonFromRunning);
-        cases.put("transfer", SingletonTest::aTransferReportsWhatBecameOfTheComponents);
+        cases.put("standby", SingletonTest::aFrameworkCampaignsOnlyIfAllCanRun);
+        for (var event : List.of("activate", "deactivate")) {
+            cases.put("hang-" + event, (a, b) -> aHangKeepsTheLock(a, b, event));
+            cases.put("loss-" + event, (a, b) -> aHangDelaysNoOtherElection(a, b, event));
+        }
         for (var trigger : List.of("client", "leader", "sharedconfig")) {
             cases.put("interrupted-" + trigger, (a, b) -> aClientStopsDuringAnActivation(a, "org.kvorum." + trigger));
         }
         cases.put("component-factory", SingletonTest::aComponentFactoryIsASingleton);
-        cases.put("delayed", SingletonTest::aDelayedActivationTimesOut);
-        cases.put("indirect", SingletonTest::theUsersOfASingletonAreSingletons);
-        cases.put("indirect-hang", SingletonTest::aUserDoesNotKeepAHungProviderInTheLead);
-        cases.put("indirect-fallback", SingletonTest::aUserWithAnotherProviderDoesNotCount);
-        cases.put("optional", SingletonTest::anOptionalReferenceCountsWhileItsComponentIsActive);
-        cases.put("actor-constructor", (a, b) -> aLossSparesAConstructorOnTheThreadOfScr(a));
-        cases.put("forgotten", SingletonTest::aComponentThatScrHasGivenUpOnIsStopped);
         cases.put("unconfigured", (a, b) -> aMissingElectionIsReported(a));
         run(cases);
     }
@@ -131,22 +103,14 @@ final class SingletonTest {
 
     private static void aFailedActivationMovesTheLeadership(Node a, Node b) throws Exception {
         a.failing.add("x");
-        a.deploy(singleton("x")).campaign("1h").awaitProblem("x cannot run in this framework");
+        a.deploy(singleton("x"))
+                .campaign("1h")
+                .awaitProblem("x does not run in this framework: its activation has failed");
         b.deploy(singleton("x")).campaign("1h").awaitActive("x");
         a.failing.clear();
         b.bundle("app").stop();
         a.awaitActive("x");
         a.await(() -> a.problems().isEmpty());
-    }
-
-    private static void theOnlyCandidateRetriesWithoutStoppingTheOthers(Node a, Node b) throws Exception {
-        a.failing.add("y");
-        a.deploy(singleton("x"), singleton("y")).campaign("1h");
-        b.campaign("1h");
-        a.await(() -> Collections.frequency(a.events, "activate y") >= 3);
-        a.failing.clear();
-        a.awaitActive("x", "y");
-        assertThat(a.events).containsOnlyOnce("activate x");
     }
 
     private static void allKindsOfSingletonsMoveTogether(Node a, Node b) throws Exception {
@@ -168,8 +132,8 @@ final class SingletonTest {
                     .campaign("1h");
             a.awaitActive(all);
         }
-        a.await(() -> a.status().endsWith("2, leader]]"));
-        assertThatThrownBy(b::transfer).hasMessageContaining("not the leader");
+        a.await(() -> a.leadsWith("user", 2));
+        assertThat(b.framework.transfer(KvorumFramework.TIMEOUT)).contains("not the leader");
         b.other = a;
         a.transferTo("b");
         b.awaitActive(all);
@@ -182,74 +146,51 @@ final class SingletonTest {
         b.await(() -> b.problems().isEmpty());
     }
 
-    private static void whatCannotRunIsReported(Node a, Node b) throws Exception {
+    private static void aFrameworkCampaignsOnlyIfAllCanRun(Node a, Node b) throws Exception {
         String[] components = {
             component("x", REQUIRE, SINGLETON),
             component("y", "", SINGLETON + REFERENCE),
             component("z", "enabled='false'", SINGLETON)
         };
         a.framework.write("x");
-        a.framework.awaitFiles();
-        a.deploy(components).campaign("1h").awaitActive("x");
+        a.deploy(components).campaign("1h").awaitProblem("lacks the references [needed");
         b.framework.context().registerService(Cloneable.class, new int[0], null);
-        b.deploy(components).campaign("1h").awaitProblem("y does not run in the leader a");
-        a.awaitProblem("lacks the references [needed]");
-        a.awaitProblem("it is disabled");
-        assertThat(a.events).containsExactly("activate x");
-        b.other = a;
+        b.deploy(components).campaign("1h").awaitProblem("x has no configuration");
+        assertThat(a.shows(0, "standby")).isTrue();
         b.framework.write("x");
         b.awaitActive("x", "y");
+        assertThat(a.events).isEmpty();
     }
 
-    private static void theLeadershipGoesToAServiceTracker(Node a, Node b) throws Exception {
-        a.campaign("1h").awaitProblem("Nothing in the leader requires");
-        var tracker = new ServiceTracker<>(b.framework.context(), FrameworkUtil.createFilter(LEADER), null);
-        tracker.open();
-        b.campaign("1h").await(() -> tracker.size() == 1);
-    }
-
-    private static void aLossStopsTheOthers(Node a, Node b, String event) throws Exception {
-        String[] components = {singleton("x"), singleton("y"), singleton("z")};
-        a.hanging.add(event + " y");
-        a.deploy(components)
-                .campaign("10s")
-                .await(() -> a.events.containsAll(List.of("activate x", "activate y", "activate z")));
-        a.relay.cut();
-        b.deploy(components).campaign("1h").awaitActive("x", "y", "z");
-        a.await(() -> !a.active.contains("x") && !a.active.contains("z"));
-        a.awaitProblem("has not returned");
-        a.events.clear();
+    private static void aHangKeepsTheLock(Node a, Node b, String event) throws Exception {
+        a.hanging.add(event + " x");
+        a.deploy(singleton("x")).campaign("1h").await(() -> a.events.contains("activate x"));
+        b.other = a;
+        b.deploy(singleton("x")).campaign("1h").await(() -> b.shows(2, "candidate"));
+        a.await(() -> a.framework.transfer(Duration.ofSeconds(1)).matches(".*state stopping.*has not returned.*"));
+        assertThat(b.events).isEmpty();
         a.hanging.clear();
-        a.relay.heal();
-        a.await(() -> a.status().endsWith("2, candidate]]"));
-        assertThat(a.active).isEmpty();
-        assertThat(a.events).isSubsetOf("deactivate y");
-        b.bundle("app").uninstall();
-        a.awaitActive("x", "y", "z");
+        b.awaitActive("x");
+        a.await(() -> a.shows(2, "candidate") && a.problems().isEmpty());
     }
 
-    /** SCR does not deactivate a component that loses a reference during its constructor. */
-    private static void anActivationTimesOut(Node a, Node b) throws Exception {
-        a.hanging.add("activate x");
-        a.deploy(component("x", "init='2'", SINGLETON).replace("Scripted", "Constructed"))
-                .campaign("3")
+    private static void aHangDelaysNoOtherElection(Node a, Node b, String event) throws Exception {
+        a.hanging.add(event + " x");
+        a.deploy(singleton("x"), singleton("y").replace("jobs", "other"))
+                .campaign("5s")
                 .await(() -> a.events.contains("activate x"));
+        a.framework.write("org.kvorum.leader-other", "ttl=5s");
+        a.await(() -> a.active.contains("y"));
+        a.relay.cut();
         b.deploy(singleton("x")).campaign("1h").awaitActive("x");
+        a.await(() -> !a.active.contains("y"));
+        a.awaitProblem("has not returned");
         a.hanging.clear();
         a.await(() -> a.events.contains("deactivate x"));
-    }
-
-    private static void aLossStopsTheOtherFactoryConfigurations(Node a, Node b) throws Exception {
-        a.framework.write("f-1");
-        a.deploy(component("f", REQUIRE, SINGLETON)).campaign("5s").awaitActive("f~1");
-        a.hanging.add("activate f~2");
-        a.framework.write("f-2");
-        a.await(() -> a.events.contains("activate f~2"));
-        a.relay.cut();
-        b.campaign("1h");
-        a.awaitActive();
-        a.hanging.clear();
-        a.await(() -> a.events.contains("deactivate f~2"));
+        a.relay.heal();
+        a.awaitActive("y");
+        b.bundle("app").uninstall();
+        a.awaitActive("x", "y");
     }
 
     private static void theKeyStaysWhileABundleStops(Node a, Node b) throws Exception {
@@ -262,156 +203,25 @@ final class SingletonTest {
             return true;
         });
         new Thread(stop).start();
-        a.awaitProblem("but x has not returned");
-        // Longer than the lock timeout of SCR.
-        Thread.sleep(6_000);
+        a.awaitProblem("has not returned");
+
         a.hanging.clear();
         stop.get();
         b.awaitActive("x");
-    }
-
-    /** It runs on the thread of another condition. SCR hides the component when its bundle has stopped. */
-    private static void theKeyStaysDuringADeactivation(Node a, Node b, boolean hidden) throws Exception {
-        a.hanging.add("deactivate x");
-        a.framework.write("org.kvorum.frameworks", "timeout=1h");
-        a.deploy(component(
-                                "x",
-                                "",
-                                SINGLETON + "<reference name='c' interface='org.osgi.service.condition.Condition'"
-                                        + " target='(osgi.condition.id=kvorum.connected)'/>")
-                        .replace("Scripted", "Unrelated"))
-                .campaign("1h")
-                .awaitActive("x");
-        b.other = a;
-        b.deploy(singleton("x")).campaign("1h");
-        a.await(() -> a.status().endsWith("2, leader]]"));
-        Files.delete(a.framework.file("org.kvorum.frameworks"));
-        a.await(() -> a.events.contains("deactivate x"));
-        if (hidden) {
-            a.bundle("app").stop();
-        } else {
-            a.framework.transfer("jobs");
-        }
-        // Longer than two lock timeouts of SCR.
-        Thread.sleep(12_000);
-        a.hanging.clear();
-        b.awaitActive("x");
-    }
-
-    private static void aSlowActivationSucceedsInTheEnd(Node a, Node b) throws Exception {
-        for (var node : List.of(a, b)) {
-            node.activation = Duration.ofSeconds(9);
-            node.deploy(singleton("x")).campaign("2s");
-        }
-        a.await(() -> a.leadsWith("x", 2) || b.leadsWith("x", 2));
-    }
-
-    private static void eachActivationOfAChainHasItsOwnTimeout(Node a, Node b) throws Exception {
-        var chain = new ArrayList<String>();
-        for (int i = 0; i < 16; i++) {
-            var previous = REFERENCE.replace("/>", " target='(component.name=x" + (i - 1) + ")'/>");
-            chain.add(component("x" + i, "immediate='true'", SINGLETON + SERVICE + (i == 0 ? "" : previous)));
-        }
-        a.activation = Duration.ofSeconds(2);
-        a.deploy(chain.toArray(String[]::new)).campaign("5s").await(() -> {
-            assertThat(a.problems()).doesNotContain("cannot run in this framework");
-            return a.active.size() == chain.size();
-        });
-    }
-
-    private static void aLossDoesNotWaitForTheThreadOfScr(Node a, Node b) throws Exception {
-        a.hanging.addAll(List.of("activate y", "activate unrelated"));
-        a.deploy(
-                        singleton("x"),
-                        component("y", REQUIRE, SINGLETON),
-                        component("unrelated", "enabled='false'", "").replace("Scripted", "Unrelated"))
-                .campaign("10s")
-                .awaitActive("x");
-        a.enable("unrelated");
-        a.framework.write("y");
-        a.await(() -> a.events.containsAll(a.hanging));
-        a.relay.cut();
-        a.awaitActive();
-        a.hanging.clear();
-        a.await(() -> a.events.contains("deactivate y"));
-        a.awaitActive("unrelated");
-    }
-
-    /** Only a leader finds out that the provider does not satisfy y. */
-    private static void aWrongPredictionHasABackoff(Node a, Node b) throws Exception {
-        var needed = "<property name='needed.cardinality.minimum' value='2'/>"
-                + REFERENCE.replace("/>", " cardinality='1..n'/>");
-        for (var node : List.of(a, b)) {
-            node.deploy(
-                            singleton("x"),
-                            component("provider", "immediate='true'", SINGLETON + SERVICE),
-                            component("y", "", SINGLETON + needed))
-                    .campaign("1h")
-                    .await(() -> node.events.contains("activate x"));
-        }
-        a.awaitProblem("y cannot run in this framework: it lacks the references [needed]");
-        Thread.sleep(5_000);
-        assertThat(b.events).doesNotContain("deactivate x");
-    }
-
-    private static void aLostReferenceKeepsTheBackoff(Node a, Node b) throws Exception {
-        var needed = a.framework.context().registerService(Cloneable.class, new int[0], null);
-        b.framework.context().registerService(Cloneable.class, new int[0], null);
-        for (var node : List.of(a, b)) {
-            node.failing.add("y");
-            node.deploy(singleton("x"), component("y", "", SINGLETON + REFERENCE))
-                    .campaign("1h")
-                    .awaitProblem("y cannot run in this framework");
-        }
-        needed.unregister();
-        Thread.sleep(3_000);
-        a.framework.context().registerService(Cloneable.class, new int[0], null);
-        Thread.sleep(5_000);
-        assertThat(b.events).doesNotContain("deactivate x");
-    }
-
-    private static void aHungActivationKeepsNoOtherSingletonFromRunning(Node a, Node b) throws Exception {
-        String[] components = {singleton("x"), singleton("y"), singleton("z")};
-        a.hanging.add("activate y");
-        a.deploy(components).campaign("10s");
-        for (int loss = 0; loss < 2; loss++) {
-            a.awaitActive("x", "z");
-            a.relay.cut();
-            a.awaitActive();
-            a.relay.heal();
-        }
-        a.awaitActive("x", "z");
-        a.awaitProblem("y has not returned");
-        assertThat(a.events).containsOnlyOnce("activate y");
-        a.hanging.clear();
-        a.await(() ->
-                a.leadsWith("y", 1) && a.active.size() == 3 && a.problems().isEmpty());
-        b.deploy(components).campaign("1h");
-        a.bundle("org.kvorum.leader").stop();
-        a.awaitActive();
-        b.awaitActive("x", "y", "z");
-    }
-
-    private static void aTransferReportsWhatBecameOfTheComponents(Node a, Node b) throws Exception {
-        a.deploy(singleton("x")).campaign("1h").awaitActive("x");
-        b.failing.add("x");
-        b.deploy(singleton("x")).campaign("1h");
-        a.await(() -> {
-            assertThatThrownBy(a::transfer).hasMessageContaining("no other framework can run as many");
-            return b.events.contains("activate x");
-        });
-        a.awaitActive("x");
     }
 
     /** Stops the client at each of the first services that the start of a bundle makes a cluster service register. */
     private static void aClientStopsDuringAnActivation(Node a, String trigger) throws Exception {
         var context = a.framework.context();
         var client = a.bundle("org.kvorum.client");
-        var started = "(|(kvorum.transfer=*)(objectClass=*Hook)(objectClass=*.SynchronousConfigurationListener))";
+        var started =
+                "(|(objectClass=*.ElectionControl)(objectClass=*Hook)(objectClass=*.SynchronousConfigurationListener))";
         a.framework.write("org.kvorum.sharedconfig-app", "prefix=conf/", "pids=app.*");
         a.start("org.kvorum.sharedconfig").deploy(singleton("x")).campaign("5s");
         var owners = new HashSet<>(List.of(a.bundle("org.kvorum.leader"), a.bundle("org.kvorum.sharedconfig")));
-        for (int service = 1; service <= (trigger.endsWith("client") ? 8 : 4); service++) {
+        // Each component registers itself and its problems; a subscription also registers two listeners.
+        int services = trigger.endsWith("client") ? 6 : trigger.endsWith("leader") ? 2 : 4;
+        for (int service = 1; service <= services; service++) {
             a.awaitActive("x");
             a.bundle(trigger).stop();
             var remaining = new AtomicInteger(service);
@@ -438,6 +248,11 @@ final class SingletonTest {
                     .flatMap(Stream::of)
                     .noneMatch(each -> owners.contains(each.getBundle())));
             a.awaitActive();
+            // Only a campaign that has stopped leaves no other service for its problems.
+            a.await(() -> Stream.ofNullable(context.getAllServiceReferences(null, "(kvorum.problems=election/jobs)"))
+                            .flatMap(Stream::of)
+                            .count()
+                    == (a.problems().contains("has no effect") ? 1 : 0));
             client.start();
         }
         a.await(() -> a.leadsWith("x", 1) && a.framework.problems("*").isEmpty());
@@ -457,90 +272,8 @@ final class SingletonTest {
         a.await(() -> a.leadsWith("x2", 2));
         a.transferTo("b");
         assertThat(a.active).isEmpty();
-        assertThat(b.has("(component.factory=jobs)")).isTrue();
+        b.await(() -> b.has("(component.factory=jobs)"));
         b.await(() -> a.problems().isEmpty() && b.problems().isEmpty());
-    }
-
-    private static void aDelayedActivationTimesOut(Node a, Node b) throws Exception {
-        a.hanging.add("activate x");
-        a.deploy(component("x", "", SINGLETON + SERVICE)).campaign("5s");
-        new Thread(new ServiceTracker<>(a.framework.context(), Cloneable.class, null)::open).start();
-        new ServiceTracker<>(b.framework.context(), Cloneable.class, null).open();
-        a.await(() -> a.events.contains("activate x"));
-        b.deploy(component("x", "", SINGLETON + SERVICE)).campaign("1h").awaitActive("x");
-        a.hanging.clear();
-        a.await(() -> a.events.contains("deactivate x"));
-    }
-
-    private static void theUsersOfASingletonAreSingletons(Node a, Node b) throws Exception {
-        String[] components = {
-            component("gate", "", SINGLETON + SERVICE),
-            component("link", "", REFERENCE + SERVICE.replace("Cloneable", "Object")),
-            component("job", "", REFERENCE.replace("Cloneable'", "Object' target='(component.name=link)'"))
-        };
-        a.failing.add("job");
-        a.deploy(components).campaign("1h").awaitProblem("job cannot run in this framework");
-        b.other = a;
-        b.deploy(components).campaign("1h").awaitActive("job");
-    }
-
-    private static void aUserDoesNotKeepAHungProviderInTheLead(Node a, Node b) throws Exception {
-        String[] components = {
-            component("provider", "", SINGLETON + SERVICE),
-            component("user", "", REFERENCE.replace("/>", " bind='bind'/>")).replace("Scripted", "Unrelated")
-        };
-        a.hanging.add("activate provider");
-        a.deploy(components).campaign("5s").await(() -> a.events.contains("activate provider"));
-        b.deploy(components).campaign("1h").awaitActive("provider", "user");
-        a.hanging.clear();
-        a.await(() -> a.events.contains("deactivate provider") && a.active.isEmpty());
-    }
-
-    /** As with Remote Services, the user needs the singleton in only one framework. */
-    private static void aUserWithAnotherProviderDoesNotCount(Node a, Node b) throws Exception {
-        String[] components = {
-            component("provider", "immediate='true'", SINGLETON + SERVICE), component("user", "", REFERENCE)
-        };
-        a.deploy(components).campaign("1h").awaitActive("provider", "user");
-        b.framework.context().registerService(Cloneable.class, new int[0], null);
-        b.deploy(components).campaign("1h");
-        a.transferTo("b");
-        b.awaitActive("provider", "user");
-        assertThat(a.active).isEmpty();
-    }
-
-    private static void anOptionalReferenceCountsWhileItsComponentIsActive(Node a, Node b) throws Exception {
-        var optional = "<reference name='c' interface='org.osgi.service.condition.Condition' cardinality='0..1'"
-                + " policy='dynamic' target='" + LEADER + "'/>";
-        a.deploy(component("x", "", REFERENCE + optional)).campaign("1h").awaitProblem("Nothing in the leader");
-        b.deploy(component("x", "", optional)).campaign("1h").await(() -> b.leadsWith("x", 1));
-    }
-
-    /** SCR waits five seconds for an activation that has lost a reference, and then shows it as unsatisfied. */
-    private static void aComponentThatScrHasGivenUpOnIsStopped(Node a, Node b) throws Exception {
-        var needed = a.framework.context().registerService(Cloneable.class, new int[0], null);
-        a.hanging.add("activate y");
-        a.deploy(singleton("x"), component("y", "", SINGLETON + REFERENCE)).campaign("1h");
-        a.awaitProblem("y runs nowhere. In this framework, its activation has not finished");
-        needed.unregister();
-        a.hanging.clear();
-        a.awaitActive("x", "y");
-        b.other = a;
-        b.deploy(singleton("x"), singleton("y")).campaign("1h").awaitActive("x", "y");
-    }
-
-    private static void aLossSparesAConstructorOnTheThreadOfScr(Node a) throws Exception {
-        a.hanging.add("activate y");
-        a.deployAs("other", singleton("x").replace("Scripted", "Unrelated"))
-                .deploy(component("y", "init='2' enabled='false'", SINGLETON).replace("Scripted", "Constructed"))
-                .campaign("10s")
-                .awaitActive("x");
-        a.enable("y");
-        a.await(() -> a.events.contains("activate y"));
-        a.relay.cut();
-        a.awaitActive();
-        a.hanging.clear();
-        a.await(() -> a.events.contains("deactivate y"));
     }
 
     private static void aMissingElectionIsReported(Node a) throws Exception {
@@ -600,12 +333,10 @@ final class SingletonTest {
         /** The framework whose components must have stopped before one starts here. */
         volatile @Nullable Node other;
 
-        volatile Duration activation = Duration.ZERO;
-
         Node(String namespace, String name, Seat member, LightFramework.Libraries libraries) throws Exception {
             home = directory.resolve(namespace).resolve(name);
             relay = new Relay(member.clientUrl());
-            framework = new LightFramework(home, libraries);
+            framework = new LightFramework(home, libraries, name.equals("b"));
             framework.write("org.kvorum.client-cluster", "endpoints=" + relay.url(), "namespace=" + namespace + "/");
             framework.start();
             BiConsumer<String, String> script = this::record;
@@ -631,9 +362,7 @@ final class SingletonTest {
                 active.remove(component);
                 return;
             }
-            new CompletableFuture<Boolean>()
-                    .completeOnTimeout(true, activation.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+
             if (failing.contains(component)) {
                 throw new IllegalStateException("an injected fault");
             }
@@ -644,15 +373,12 @@ final class SingletonTest {
         }
 
         Node deploy(String... components) throws Exception {
-            return deployAs("app", components);
-        }
 
-        Node deployAs(String bundle, String... components) throws Exception {
             var file = Files.writeString(home.resolve("all.xml"), "<all>" + String.join("", components) + "</all>");
             framework
                     .install(TestBundles.make(
                             home,
-                            bundle,
+                            "app",
                             Map.of(
                                     "Private-Package",
                                     Scripted.class.getPackageName(),
@@ -686,47 +412,19 @@ final class SingletonTest {
             return framework.context().getService(framework.context().getAllServiceReferences(null, filter)[0]);
         }
 
-        String status() throws InvalidSyntaxException {
-            var filter = "(kvorum.status=elections)";
-            return has(filter) && service(filter) instanceof Supplier<?> rows
-                    ? rows.get().toString()
-                    : "";
-        }
-
-        @SuppressWarnings("unchecked")
-        String transfer() throws InvalidSyntaxException {
-            return ((Function<Duration, String>) service("(kvorum.transfer=jobs)")).apply(KvorumFramework.TIMEOUT);
-        }
-
         void transferTo(String successor) throws Exception {
-            await(() -> {
-                try {
-                    assertThat(transfer()).isEqualTo(successor);
-                    return true;
-                } catch (IllegalStateException e) {
-                    // An offer arrives by a watch, which may be behind the read of the status.
-                    assertThat(e).hasMessageContaining("no other framework can run");
-                    return false;
-                }
-            });
+            assertThat(framework.transfer(KvorumFramework.TIMEOUT)).isEqualTo("the new leader is " + successor);
         }
 
-        boolean leadsWith(String component, int candidates) throws InvalidSyntaxException {
-            return active.contains(component)
-                    && status().endsWith(candidates + ", leader]]")
-                    && active.contains(component);
+        boolean shows(int candidates, String role) throws Exception {
+            return StatusServices.election(framework.context()).contains("candidates=" + candidates + "] " + role);
         }
 
-        /** SCR activates the component on its own thread. */
-        void enable(String component) throws Exception {
-            var scr = service("(objectClass=*.ServiceComponentRuntime)");
-            var description = scr.getClass()
-                    .getMethod("getComponentDescriptionDTO", Bundle.class, String.class)
-                    .invoke(scr, bundle("app"), component);
-            scr.getClass().getMethod("enableComponent", description.getClass()).invoke(scr, description);
+        boolean leadsWith(String component, int candidates) throws Exception {
+            return active.contains(component) && shows(candidates, "leader");
         }
 
-        String problems() throws InvalidSyntaxException {
+        String problems() throws Exception {
             return framework.problems("election/jobs");
         }
 

@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 
-/** A singleton by its satisfying condition, in the same election as {@link Job}. It starts in its constructor. */
+/** A singleton by its satisfying condition, in the same election as {@link Job}. */
 @Component(name = "app.report")
 @SatisfyingConditionTarget("(osgi.condition.id=kvorum.leader.jobs)")
 public final class Report {
@@ -17,6 +17,10 @@ public final class Report {
     @Activate
     public Report(@Reference(target = "(records=app.report)") BiConsumer<String, String> records) {
         this.records = records;
+    }
+
+    @Activate
+    void start() {
         records.accept("activate", "");
     }
 
