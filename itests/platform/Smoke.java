@@ -89,7 +89,8 @@ class Smoke {
                     run(0, "kvorumctl", "--endpoints", url, "--dial-timeout=2m", "--command-timeout=2m", "get", "key");
             assertEquals("key\ntwo words\n", found);
         } finally {
-            for (var process : Stream.concat(member.descendants(), Stream.of(member.toHandle())).toList()) {
+            for (var process : Stream.concat(member.descendants(), Stream.of(member.toHandle()))
+                    .toList()) {
                 process.destroyForcibly();
                 process.onExit().get();
             }
