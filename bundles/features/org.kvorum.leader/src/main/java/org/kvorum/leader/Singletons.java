@@ -76,14 +76,25 @@ final class Singletons {
                 Stream.ofNullable(context.getBundle(type.bundle.id)).forEach(bundles::add);
                 provided.addAll(List.of(type.serviceInterfaces));
                 if (type.factory != null) {
-                    // The state of a component factory is not visible, and its instances belong to their creator.
-                    found.add(new Finding(Readiness.RUNNING, ""));
+                    found.add(checkFactory(type));
                 } else if (!configured.addAll(own)) {
                     found.add(new Finding(Readiness.BLOCKED, "The component " + type.name + " has no configuration."));
                 }
             }
         }
         return Stream.concat(found.stream(), configured.stream().map(each -> check(each, provided)));
+    }
+
+    /** Only its service shows the state of a component factory. Its instances belong to their creator. */
+    private Finding checkFactory(ComponentDescriptionDTO type) {
+        boolean registered = Stream.ofNullable(context.getBundle(type.bundle.id))
+                .flatMap(bundle -> Stream.ofNullable(bundle.getRegisteredServices()))
+                .flatMap(Stream::of)
+                .anyMatch(each -> type.name.equals(each.getProperty("component.name"))
+                        && each.getProperty("component.factory") != null);
+        return registered
+                ? new Finding(Readiness.RUNNING, "")
+                : new Finding(Readiness.WAITING, "The component factory " + type.name + " is not satisfied.");
     }
 
     private boolean isSingleton(ComponentDescriptionDTO type, Map<String, Object> properties) {
