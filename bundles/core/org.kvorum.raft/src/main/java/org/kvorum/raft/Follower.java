@@ -40,9 +40,7 @@ final class Follower extends RoleBehavior {
         if (consensus.leader() == 0) {
             return Outcome.NO_LEADER;
         }
-        if (!consensus.config().forwardProposals()) {
-            return Outcome.NOT_LEADER;
-        }
+
         consensus.outbox().send(new Message.Propose(consensus.leader(), from, term, entries));
         return Outcome.ACCEPTED;
     }

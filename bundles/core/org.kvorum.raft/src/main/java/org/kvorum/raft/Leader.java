@@ -149,8 +149,7 @@ final class Leader extends RoleBehavior {
      * committed.
      */
     private boolean isLeaving() {
-        return consensus.config().elections().stepDownOnRemoval()
-                && !consensus.tracker().membership().isVoter(consensus.id());
+        return !consensus.tracker().membership().isVoter(consensus.id());
     }
 
     /**

@@ -12,8 +12,7 @@ public enum Outcome {
     IGNORED,
     /** There is no leader; retry when {@link Ready#softState()} reports one. */
     NO_LEADER,
-    /** This member is not the leader, and forwarding of proposals is disabled. */
-    NOT_LEADER,
+
     /** The leader has reached its limit of uncommitted bytes; retry more slowly. */
     TOO_MUCH_UNCOMMITTED,
     /** The leader is transferring its leadership; propose to the next leader. */

@@ -10,19 +10,12 @@ import java.util.random.RandomGenerator;
  * @param elections when elections take place
  * @param flow the limits of appends to one member
  * @param backlog the limits of entries that wait
- * @param forwardProposals whether a follower forwards proposals to the leader
  * @param applied the index that the state machine has applied when the member starts
  * @param random the source of random election timeouts
  */
 public record RaftConfig(
-        long id,
-        Elections elections,
-        Flow flow,
-        Backlog backlog,
+        long id, Elections elections, Flow flow, Backlog backlog, long applied, RandomGenerator random) {
 
-        boolean forwardProposals,
-        long applied,
-        RandomGenerator random) {
     private static final long MIB = 1 << 20;
 
     /**
@@ -35,10 +28,8 @@ public record RaftConfig(
      *     working leader
      * @param checkQuorum whether a leader steps down if a quorum does not respond for an election timeout, and
      *     followers refuse to vote while they hear a leader
-     * @param stepDownOnRemoval whether a leader steps down after it has applied its own removal or demotion
      */
-    public record Elections(
-            int electionTicks, int heartbeatTicks, boolean preVote, boolean checkQuorum, boolean stepDownOnRemoval) {
+    public record Elections(int electionTicks, int heartbeatTicks, boolean preVote, boolean checkQuorum) {
         /**
          * Checks the settings.
          *
@@ -95,65 +86,38 @@ public record RaftConfig(
      */
     public static RaftConfig of(long id, RandomGenerator random) {
         return new RaftConfig(
-                id,
-                new Elections(10, 1, true, true, true),
-                new Flow(MIB, 512, 0),
-                new Backlog(0, 64 * MIB),
-                true,
-                0,
-                random);
+                id, new Elections(10, 1, true, true), new Flow(MIB, 512, 0), new Backlog(0, 64 * MIB), 0, random);
     }
 
     /** Returns this configuration with other timeouts. */
     public RaftConfig withTicks(int election, int heartbeat) {
-        return with(new Elections(
-                election, heartbeat, elections.preVote(), elections.checkQuorum(), elections.stepDownOnRemoval()));
+        return with(new Elections(election, heartbeat, elections.preVote(), elections.checkQuorum()));
     }
 
     /** Returns this configuration with or without pre-vote and check-quorum. */
     public RaftConfig withElections(boolean preVote, boolean checkQuorum) {
-        return with(new Elections(
-                elections.electionTicks(),
-                elections.heartbeatTicks(),
-                preVote,
-                checkQuorum,
-                elections.stepDownOnRemoval()));
-    }
-
-    /** Returns this configuration with or without stepping down after removal. */
-    public RaftConfig withStepDownOnRemoval(boolean stepDown) {
-        return with(new Elections(
-                elections.electionTicks(),
-                elections.heartbeatTicks(),
-                elections.preVote(),
-                elections.checkQuorum(),
-                stepDown));
+        return with(new Elections(elections.electionTicks(), elections.heartbeatTicks(), preVote, checkQuorum));
     }
 
     private RaftConfig with(Elections other) {
-        return new RaftConfig(id, other, flow, backlog, forwardProposals, applied, random);
+        return new RaftConfig(id, other, flow, backlog, applied, random);
     }
 
     /** Returns this configuration with other limits for appends. */
     public RaftConfig withFlow(long messageBytes, int inflightMessages, long inflightBytes) {
         var other = new Flow(messageBytes, inflightMessages, inflightBytes);
-        return new RaftConfig(id, elections, other, backlog, forwardProposals, applied, random);
+        return new RaftConfig(id, elections, other, backlog, applied, random);
     }
 
     /** Returns this configuration with other limits for uncommitted and for unapplied entries. */
     public RaftConfig withBacklog(long uncommittedBytes, long applyBytes) {
         var other = new Backlog(uncommittedBytes, applyBytes);
-        return new RaftConfig(id, elections, flow, other, forwardProposals, applied, random);
-    }
-
-    /** Returns this configuration with or without forwarding of proposals. */
-    public RaftConfig withForwardProposals(boolean forward) {
-        return new RaftConfig(id, elections, flow, backlog, forward, applied, random);
+        return new RaftConfig(id, elections, flow, other, applied, random);
     }
 
     /** Returns this configuration for a state machine that has applied this index. */
     public RaftConfig withApplied(long index) {
-        return new RaftConfig(id, elections, flow, backlog, forwardProposals, index, random);
+        return new RaftConfig(id, elections, flow, backlog, index, random);
     }
 
     private static void check(boolean holds, String rule) {

@@ -3,7 +3,7 @@ package org.kvorum.raft.quorum;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.function.LongFunction;
+import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
@@ -43,22 +43,12 @@ public final class Majority {
         return indexes[(ids.length - 1) / 2];
     }
 
-    /** Returns the result of the votes. */
-    public VoteResult result(LongFunction<Vote> votes) {
-        int yes = 0;
-        int missing = 0;
-        for (long id : ids) {
-            switch (votes.apply(id)) {
-                case YES -> yes++;
-                case MISSING -> missing++;
-                case NO -> {}
-            }
-        }
-        int quorum = ids.length / 2 + 1;
-        if (ids.length == 0 || quorum <= yes) {
+    /** Returns the result of the votes so far, which say whether each member has granted its vote. */
+    public VoteResult result(Map<Long, Boolean> votes) {
+        if (isReachedBy(id -> votes.getOrDefault(id, false))) {
             return VoteResult.WON;
         }
-        return quorum <= yes + missing ? VoteResult.PENDING : VoteResult.LOST;
+        return isReachedBy(id -> votes.getOrDefault(id, true)) ? VoteResult.PENDING : VoteResult.LOST;
     }
 
     @Override

@@ -5,12 +5,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.raft.quorum.Majority;
 import org.kvorum.raft.quorum.RaftMembership;
-import org.kvorum.raft.quorum.Vote;
 import org.kvorum.raft.quorum.VoteResult;
 
 /** The current membership, with the progress and the vote of each member. */
@@ -70,7 +68,7 @@ public final class Tracker {
 
     /** Returns the result of the votes. */
     public VoteResult voteResult() {
-        return quorum.result(id -> toVote(votes.get(id)));
+        return quorum.result(votes);
     }
 
     /** Returns the highest index that a quorum has. */
@@ -83,11 +81,10 @@ public final class Tracker {
 
     /** Returns whether a quorum has responded since the last check. */
     public boolean isQuorumActive() {
-        LongFunction<Vote> active = id -> {
+        return quorum.isReachedBy(id -> {
             var member = progress.get(id);
-            return member != null && member.isRecentlyActive() ? Vote.YES : Vote.NO;
-        };
-        return quorum.result(active) == VoteResult.WON;
+            return member != null && member.isRecentlyActive();
+        });
     }
 
     /** Returns the current membership. */
@@ -108,12 +105,5 @@ public final class Tracker {
     /** Returns the members' ids, in ascending order. */
     public Collection<Long> ids() {
         return Collections.unmodifiableSet(progress.keySet());
-    }
-
-    private static Vote toVote(@Nullable Boolean granted) {
-        if (granted == null) {
-            return Vote.MISSING;
-        }
-        return granted ? Vote.YES : Vote.NO;
     }
 }

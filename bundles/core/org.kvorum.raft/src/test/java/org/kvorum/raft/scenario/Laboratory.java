@@ -142,11 +142,7 @@ final class Laboratory {
                         command.number("message-bytes", 1 << 20),
                         (int) command.number("inflight", 256),
                         command.number("inflight-bytes", 0))
-                .withBacklog(command.number("uncommitted", 0), command.number("apply", 1 << 20))
-                .withForwardProposals(
-                        command.options().getOrDefault("forward", "yes").equals("yes"))
-                .withStepDownOnRemoval(
-                        command.options().getOrDefault("step-down", "yes").equals("yes"));
+                .withBacklog(command.number("uncommitted", 0), command.number("apply", 1 << 20));
     }
 
     private static List<Bytes> payloads(Notebook.Command command) {

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.raft.quorum.Majority;
-import org.kvorum.raft.quorum.Vote;
 
 /** Tests quorums and membership changes without running members. */
 class MathematicsTest {
@@ -31,7 +31,10 @@ class MathematicsTest {
         var said = byMember(command);
         return switch (command.name()) {
             case "committed" -> committed(quorum, command.ids("in"), said);
-            case "vote" -> quorum.result(id -> vote(said.get(id))).toString();
+            case "vote" ->
+                quorum.result(said.keySet().stream()
+                                .collect(Collectors.toMap(id -> id, id -> "y".equals(said.get(id)))))
+                        .toString();
             default -> throw new IllegalArgumentException("committed or vote");
         };
     }
@@ -47,13 +50,6 @@ class MathematicsTest {
         long committed = quorum.committed(id -> Long.parseLong(reached.getOrDefault(id, "0")));
         return out.append(committed == Majority.UNLIMITED ? "unlimited" : Long.toString(committed))
                 .toString();
-    }
-
-    private static Vote vote(String said) {
-        if (said == null) {
-            return Vote.MISSING;
-        }
-        return said.equals("y") ? Vote.YES : Vote.NO;
     }
 
     private static Map<Long, String> byMember(Notebook.Command command) {

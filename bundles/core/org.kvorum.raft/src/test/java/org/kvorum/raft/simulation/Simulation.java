@@ -62,8 +62,7 @@ final class Simulation {
                 .withTicks(electionTicks, 1 + random.nextInt(2))
                 .withElections(preVote, checkQuorum)
                 .withFlow(20 + random.nextInt(200), 1 + random.nextInt(5), random.nextBoolean() ? 0 : 1000)
-                .withBacklog(random.nextBoolean() ? 0 : 200, 50 + random.nextInt(200))
-                .withStepDownOnRemoval(random.nextBoolean());
+                .withBacklog(random.nextBoolean() ? 0 : 200, 50 + random.nextInt(200));
     }
 
     // ------------------------------------------------------------ faults

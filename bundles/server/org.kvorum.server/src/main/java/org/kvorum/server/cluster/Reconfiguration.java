@@ -104,7 +104,7 @@ public record Reconfiguration(
                         }
                     });
                 case TOO_MUCH_UNCOMMITTED -> proposals.fail(change.id(), ErrorCode.TOO_MANY_REQUESTS);
-                case IGNORED, NOT_LEADER, NOT_A_VOTER -> proposals.fail(change.id(), ErrorCode.PROPOSAL_DROPPED);
+                case IGNORED, NOT_A_VOTER -> proposals.fail(change.id(), ErrorCode.PROPOSAL_DROPPED);
             }
         });
     }
