@@ -56,37 +56,18 @@ public final class Utf8 {
 
     /** Returns the number of bytes of the character at the index; 0 if the bytes are invalid. */
     static int length(ByteString bytes, int at) {
-        int first = bytes.byteAt(at) & 0xff;
-        int length = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 0;
-        if (length == 0 || at + length > bytes.size()) {
-            return 0;
-        }
-        for (int i = 1; i < length; i++) {
-            if ((bytes.byteAt(at + i) & 0xc0) != 0x80) {
-                return 0;
+        for (int length = 1; length <= Math.min(4, bytes.size() - at); length++) {
+            if (0 <= bytes.byteAt(at) || bytes.substring(at, at + length).isValidUtf8()) {
+                return length;
             }
         }
-        return allowed(rune(bytes, at, length), length) ? length : 0;
-    }
-
-    private static boolean allowed(int rune, int length) {
-        return switch (length) {
-            case 3 -> rune >= 0x800 && (rune < 0xd800 || rune > 0xdfff);
-            case 4 -> rune >= 0x10000 && rune <= 0x10ffff;
-            default -> true;
-        };
+        return 0;
     }
 
     /** Decodes the character at the index, which has this number of bytes. */
     static int rune(ByteString bytes, int at, int length) {
-        int first = bytes.byteAt(at) & 0xff;
-        if (length == 1) {
-            return first;
-        }
-        int rune = first & (0xff >> (length + 1));
-        for (int i = 1; i < length; i++) {
-            rune = (rune << 6) | (bytes.byteAt(at + i) & 0x3f);
-        }
-        return rune;
+        return length == 1
+                ? bytes.byteAt(at)
+                : bytes.substring(at, at + length).toStringUtf8().codePointAt(0);
     }
 }
