@@ -8,50 +8,38 @@ import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.crypto.impl.EdDSAProvider;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.util.Base64URL;
-import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.spec.EdECPoint;
 import java.security.spec.EdECPrivateKeySpec;
-import java.security.spec.EdECPublicKeySpec;
 import java.security.spec.NamedParameterSpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Signatures by Ed25519 with the JDK; those of the library need another library. */
 final class Ed25519 {
     private static final String NAME = "Ed25519";
 
+    /** A SubjectPublicKeyInfo up to the 32 bytes of its key (RFC 8410). */
+    private static final String PREFIX = "302a300506032b6570032100";
+
     private Ed25519() {}
 
     /** Converts a key of a set (RFC 8037). */
     static KeyKind.Pair pair(String id, OctetKeyPair pair) throws GeneralSecurityException {
         var factory = KeyFactory.getInstance(NAME);
+        var hex = HexFormat.of();
         var secret = pair.getDecodedD();
         return new KeyKind.Pair(
                 id,
                 secret == null
                         ? null
                         : factory.generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, secret)),
-                factory.generatePublic(new EdECPublicKeySpec(NamedParameterSpec.ED25519, point(pair.getDecodedX()))));
-    }
-
-    private static byte[] reversed(byte[] bytes) {
-        var reversed = new byte[bytes.length];
-        for (int i = 0; i < bytes.length; i++) {
-            reversed[i] = bytes[bytes.length - 1 - i];
-        }
-        return reversed;
-    }
-
-    /** Decodes a point: the little-endian y coordinate, whose highest bit is the lowest bit of x (RFC 8032). */
-    private static EdECPoint point(byte[] encoded) {
-        var bigEndian = reversed(encoded);
-        boolean odd = bigEndian[0] < 0;
-        bigEndian[0] &= 0x7f;
-        return new EdECPoint(odd, new BigInteger(1, bigEndian));
+                factory.generatePublic(
+                        new X509EncodedKeySpec(hex.parseHex(PREFIX + hex.formatHex(pair.getDecodedX())))));
     }
 
     static final class Signer extends EdDSAProvider implements JWSSigner {
