@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -65,11 +66,11 @@ final class ListsTest {
                 .map(found -> found.group(1))
                 .toList();
         assertThat(urls)
-                .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(Distribution.bundles(), Distribution.platform(), Distribution.backup())
-                                .flatMap(List::stream)
-                                .map(jar -> jar.getParent().getFileName() + "/" + jar.getFileName())
-                                .toList());
+                .containsExactlyInAnyOrderElementsOf(Stream.of(
+                                Distribution.bundles(), Distribution.platform(), Distribution.backup())
+                        .flatMap(List::stream)
+                        .map(jar -> Objects.requireNonNull(jar.getParent()).getFileName() + "/" + jar.getFileName())
+                        .toList());
         assertThat(index).contains("increment=\"0\"");
     }
 }

@@ -105,8 +105,8 @@ public record KeyRequests(
     @Override
     public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> request) {
         return dispatcher.unlessStopped(() -> runtime.lifecycle()
-                .track(CompletableFuture.supplyAsync(request, runtime.loops().smallReads())
-                        .thenCompose(response -> response)));
+                .track(CompletableFuture.completedFuture(request)
+                        .thenComposeAsync(Supplier::get, runtime.loops().smallReads())));
     }
 
     @Override

@@ -2,8 +2,10 @@
 package org.kvorum.api.client.status;
 
 import java.time.Duration;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** The part of this framework in one election of cluster singletons. */
+@ProviderType
 public interface ElectionControl {
     /** The state of an election in the cluster. Without candidates, the leader is empty and its fencing token is 0. */
     record Standing(String leader, long token, long candidates) {}
