@@ -213,7 +213,9 @@ final class WatchWhiteboardTest {
         }
 
         void put(String key, String value) {
-            services.keyValue().put(key, value).join();
+            try (var writer = new LocalServices(local.member)) {
+                writer.keyValue().put(key, value).join();
+            }
         }
 
         void withdraw() {

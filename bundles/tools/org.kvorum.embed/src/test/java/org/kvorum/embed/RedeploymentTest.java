@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
-import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -14,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.client.KvorumClient;
@@ -51,19 +50,19 @@ class RedeploymentTest {
         private record Latest(String text) {}
 
         public static void main(String[] arguments) throws Exception {
-            var collected = new ReferenceQueue<ClassLoader>();
-            var loader = new WeakReference<>(deploy(arguments[0]), collected);
+
+            var loader = new WeakReference<>(deploy(arguments[0]));
             // JDK 17 caches the last record class whose methods it has linked.
             var latest = new Latest("");
             var unused = latest.equals(new Latest(latest.toString() + latest.hashCode()));
-            for (int round = 0; collected.remove(200) == null; round++) {
+            for (int round = 0; !loader.refersTo(null); round++) {
                 if (round == 300) {
                     throw new AssertionError("still reachable; threads: "
                             + Thread.getAllStackTraces().keySet());
                 }
                 System.gc();
+                LockSupport.parkNanos(200_000_000);
             }
-            Reference.reachabilityFence(loader);
         }
 
         private static ClassLoader deploy(String directory) throws Exception {
