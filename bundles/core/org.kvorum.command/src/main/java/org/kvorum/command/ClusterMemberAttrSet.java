@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
-import static org.kvorum.bytes.wire.WireReader.VARINT;
-
-import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireReader;
@@ -24,27 +20,11 @@ public record ClusterMemberAttrSet(long memberId, String name, List<String> clie
 
     /** Reads the message. */
     public static ClusterMemberAttrSet decode(Bytes message) {
-        long memberId = 0;
-        String name = "";
-        var clientUrls = new ArrayList<String>();
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> memberId = in.varint();
-                case BYTES + 2 -> {
-                    var attributes = new WireReader(in.bytes());
-                    while (attributes.next()) {
-                        switch (attributes.tag()) {
-                            case BYTES + 1 -> name = attributes.string();
-                            case BYTES + 2 -> clientUrls.add(attributes.string());
-                            default -> attributes.skip();
-                        }
-                    }
-                }
-                default -> in.skip();
-            }
-        }
-        return new ClusterMemberAttrSet(memberId, name, clientUrls);
+        var attributes = WireReader.findMessageOrEmpty(2, message);
+        return new ClusterMemberAttrSet(
+                WireReader.findNumber(1, message),
+                WireReader.findText(1, attributes),
+                WireReader.findAll(2, attributes, WireReader::string));
     }
 
     @Override

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
-
-import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireReader;
@@ -21,16 +18,7 @@ public record LeaseCheckpointRequest(List<LeaseCheckpoint> checkpoints) implemen
 
     /** Reads the message. */
     public static LeaseCheckpointRequest decode(Bytes message) {
-        var checkpoints = new ArrayList<LeaseCheckpoint>();
-        var in = new WireReader(message);
-        while (in.next()) {
-            if (in.tag() == BYTES + 1) {
-                checkpoints.add(LeaseCheckpoint.decode(in.bytes()));
-            } else {
-                in.skip();
-            }
-        }
-        return new LeaseCheckpointRequest(checkpoints);
+        return new LeaseCheckpointRequest(WireReader.findAll(1, message, in -> LeaseCheckpoint.decode(in.bytes())));
     }
 
     @Override

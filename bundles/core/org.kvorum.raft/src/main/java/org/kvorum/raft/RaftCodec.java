@@ -3,9 +3,11 @@ package org.kvorum.raft;
 
 import static org.kvorum.bytes.wire.WireReader.BYTES;
 import static org.kvorum.bytes.wire.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
+import static org.kvorum.bytes.wire.WireReader.findMessageOrEmpty;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findNumbers;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.bytes.wire.WireReader;
@@ -90,19 +92,8 @@ public final class RaftCodec {
 
     /** Reads a {@code raftpb.HardState}. */
     public static HardState decodeHardState(Bytes bytes) {
-        var in = new WireReader(bytes);
-        long term = 0;
-        long vote = 0;
-        long commit = 0;
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> term = in.varint();
-                case VARINT + 2 -> vote = in.varint();
-                case VARINT + 3 -> commit = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new HardState(position(term, "term"), vote, position(commit, "commit"));
+        return new HardState(
+                position(findNumber(1, bytes), "term"), findNumber(2, bytes), position(findNumber(3, bytes), "commit"));
     }
 
     /** Returns the {@code raftpb.ConfState} bytes. */
@@ -114,23 +105,12 @@ public final class RaftCodec {
 
     /** Reads a {@code raftpb.ConfState}. */
     public static ConfState decodeConfState(Bytes bytes) {
-        var in = new WireReader(bytes);
-        List<Long> voters = new ArrayList<>();
-        List<Long> learners = new ArrayList<>();
-        List<Long> votersOutgoing = new ArrayList<>();
-        List<Long> learnersNext = new ArrayList<>();
-        boolean autoLeave = false;
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1, BYTES + 1 -> in.varints(voters::add);
-                case VARINT + 2, BYTES + 2 -> in.varints(learners::add);
-                case VARINT + 3, BYTES + 3 -> in.varints(votersOutgoing::add);
-                case VARINT + 4, BYTES + 4 -> in.varints(learnersNext::add);
-                case VARINT + 5 -> autoLeave = in.bool();
-                default -> in.skip();
-            }
-        }
-        return new ConfState(voters, learners, votersOutgoing, learnersNext, autoLeave);
+        return new ConfState(
+                findNumbers(1, bytes),
+                findNumbers(2, bytes),
+                findNumbers(3, bytes),
+                findNumbers(4, bytes),
+                findNumber(5, bytes) != 0);
     }
 
     /** Returns the {@code raftpb.Snapshot} bytes. */
@@ -142,17 +122,12 @@ public final class RaftCodec {
 
     /** Decodes a {@code raftpb.Snapshot}; its data shares the array of {@code bytes}. */
     public static Snapshot decodeSnapshot(Bytes bytes) {
-        var in = new WireReader(bytes);
-        var data = Bytes.EMPTY;
-        var metadata = Bytes.EMPTY;
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + 1 -> data = in.bytes();
-                case BYTES + 2 -> metadata = in.merged(metadata);
-                default -> in.skip();
-            }
-        }
-        return decodeSnapshotMetadata(metadata, data);
+        var metadata = findMessageOrEmpty(2, bytes);
+        return new Snapshot(
+                position(findNumber(2, metadata), "index"),
+                position(findNumber(3, metadata), "term"),
+                decodeConfState(findMessageOrEmpty(1, metadata)),
+                findBytes(1, bytes));
     }
 
     /** Returns the {@code raftpb.Message} bytes. */
@@ -181,21 +156,8 @@ public final class RaftCodec {
 
     /** Reads a {@code raftpb.ConfChange}. */
     public static ConfChange decodeConfChange(Bytes bytes) {
-        var in = new WireReader(bytes);
-        long id = 0;
-        int type = 0;
-        long nodeId = 0;
-        var context = Bytes.EMPTY;
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> id = in.varint();
-                case VARINT + 2 -> type = in.int32();
-                case VARINT + 3 -> nodeId = in.varint();
-                case BYTES + 4 -> context = in.bytes();
-                default -> in.skip();
-            }
-        }
-        return new ConfChange(id, constant(CONF_CHANGE_TYPES, type, "membership change"), nodeId, context);
+        var type = constant(CONF_CHANGE_TYPES, (int) findNumber(2, bytes), "membership change");
+        return new ConfChange(findNumber(1, bytes), type, findNumber(3, bytes), findBytes(4, bytes));
     }
 
     static void writeSnapshot(WireWriter out, Snapshot snapshot) {
@@ -203,22 +165,6 @@ public final class RaftCodec {
                 .message(2, metadata -> metadata.message(1, state -> writeConfState(state, snapshot.confState()))
                         .varintPresent(2, snapshot.index())
                         .varintPresent(3, snapshot.term()));
-    }
-
-    private static Snapshot decodeSnapshotMetadata(Bytes metadata, Bytes data) {
-        var in = new WireReader(metadata);
-        var confState = Bytes.EMPTY;
-        long index = 0;
-        long term = 0;
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + 1 -> confState = in.merged(confState);
-                case VARINT + 2 -> index = in.varint();
-                case VARINT + 3 -> term = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new Snapshot(position(index, "index"), position(term, "term"), decodeConfState(confState), data);
     }
 
     private static void writeConfState(WireWriter out, ConfState state) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.findAll;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
 import static org.kvorum.proto.authpb.Role.KEYPERMISSION_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.Role.NAME_FIELD_NUMBER;
 
@@ -10,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
-import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.KeyPermission;
 
@@ -26,17 +26,9 @@ record Role(String name, List<KeyPermission> permissions) {
     }
 
     static Role decode(Bytes message) {
-        String name = "";
-        var permissions = new ArrayList<KeyPermission>();
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + NAME_FIELD_NUMBER -> name = in.bytes().toStringUtf8();
-                case BYTES + KEYPERMISSION_FIELD_NUMBER -> permissions.add(KeyPermission.decode(in.bytes()));
-                default -> in.skip();
-            }
-        }
-        return new Role(name, permissions);
+        return new Role(
+                findBytes(NAME_FIELD_NUMBER, message).toStringUtf8(),
+                findAll(KEYPERMISSION_FIELD_NUMBER, message, in -> KeyPermission.decode(in.bytes())));
     }
 
     Bytes encode() {

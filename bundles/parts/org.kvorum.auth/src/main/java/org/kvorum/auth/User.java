@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
 import static org.kvorum.proto.authpb.User.NAME_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.User.OPTIONS_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.User.PASSWORD_FIELD_NUMBER;
@@ -33,22 +32,12 @@ record User(String name, Bytes password, boolean noPassword, List<String> roles)
     }
 
     static User decode(Bytes message) {
-        String name = "";
-        Bytes password = Bytes.EMPTY;
-        var options = Bytes.EMPTY;
-        var roles = new ArrayList<String>();
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + NAME_FIELD_NUMBER -> name = in.bytes().toStringUtf8();
-                case BYTES + PASSWORD_FIELD_NUMBER -> password = in.bytes();
-                case BYTES + ROLES_FIELD_NUMBER -> roles.add(in.string());
-                case BYTES + OPTIONS_FIELD_NUMBER -> options = in.merged(options);
-                default -> in.skip();
-            }
-        }
+        var options = WireReader.findMessageOrEmpty(OPTIONS_FIELD_NUMBER, message);
         return new User(
-                name, password, WireReader.findNumber(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, options) != 0, roles);
+                WireReader.findBytes(NAME_FIELD_NUMBER, message).toStringUtf8(),
+                WireReader.findBytes(PASSWORD_FIELD_NUMBER, message),
+                WireReader.findNumber(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, options) != 0,
+                WireReader.findAll(ROLES_FIELD_NUMBER, message, WireReader::string));
     }
 
     Bytes encode() {

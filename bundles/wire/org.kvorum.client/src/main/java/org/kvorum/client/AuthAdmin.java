@@ -117,7 +117,7 @@ public final class AuthAdmin {
 
     /** Completes with the permissions of a role. */
     public CompletableFuture<List<Permission>> permissionsOf(String role) {
-        return calls.request(ApiMethod.ROLE_GET, strings(role), response -> Messages.repeated(2, response).stream()
+        return calls.request(ApiMethod.ROLE_GET, strings(role), response -> WireReader.findAll(2, response).stream()
                 .map(AuthAdmin::decode)
                 .toList());
     }

@@ -42,7 +42,7 @@ public final class ClusterAdmin {
         return calls.request(
                 ApiMethod.MEMBER_LIST,
                 new WireWriter(2).bool(1, true),
-                response -> Messages.repeated(2, response).stream()
+                response -> WireReader.findAll(2, response).stream()
                         .map(ClusterAdmin::member)
                         .toList());
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.member;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
-import static org.kvorum.bytes.wire.WireReader.VARINT;
 import static org.kvorum.bytes.wire.WireReader.findBytes;
 import static org.kvorum.bytes.wire.WireReader.findMessage;
 import static org.kvorum.bytes.wire.WireReader.findMessageOrEmpty;
@@ -17,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -329,19 +326,6 @@ final class InspectionCodec {
         return constant(RepairReport.State.values(), findNumber(2, report));
     }
 
-    private static Set<Long> numbers(int field, Bytes in) {
-        var numbers = new HashSet<Long>();
-        var fields = new WireReader(in);
-        while (fields.next()) {
-            if (fields.tag() == VARINT + field || fields.tag() == BYTES + field) {
-                fields.varints(numbers::add);
-            } else {
-                fields.skip();
-            }
-        }
-        return numbers;
-    }
-
     private static RepairReport.Request request(Bytes in) {
         var lastWrite = new RevisionTimes.Span(findNumber(8, in), findNumber(9, in), findNumber(10, in));
         return new RepairReport.Request(
@@ -380,8 +364,8 @@ final class InspectionCodec {
                         findNumber(13, in),
                         all(14, in).map(InspectionCodec::member).toList(),
                         replacements,
-                        numbers(16, in),
-                        numbers(24, in)),
+                        new HashSet<>(WireReader.findNumbers(16, in)),
+                        new HashSet<>(WireReader.findNumbers(24, in))),
                 new MaintenanceStatus(defragmentation, findNumber(18, in) != 0),
                 new StepProgress(findNumber(21, in), findNumber(22, in), findText(23, in)),
                 all(25, in).findFirst().map(InspectionCodec::request));
@@ -436,15 +420,6 @@ final class InspectionCodec {
     }
 
     private static Stream<Bytes> all(int field, Bytes message) {
-        var found = Stream.<Bytes>builder();
-        var in = new WireReader(message);
-        while (in.next()) {
-            if (in.tag() == BYTES + field) {
-                found.add(in.bytes());
-            } else {
-                in.skip();
-            }
-        }
-        return found.build();
+        return WireReader.findAll(field, message).stream();
     }
 }

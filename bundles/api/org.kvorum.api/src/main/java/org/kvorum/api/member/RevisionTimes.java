@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.member;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.findAll;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 
 /**
@@ -132,21 +131,11 @@ public record RevisionTimes(List<Span> spans, List<Gap> gaps) {
      * @throws org.kvorum.bytes.wire.WireFormatException if it is malformed
      */
     public static RevisionTimes decode(Bytes message) {
-        var spans = new ArrayList<Span>();
-        var gaps = new ArrayList<Gap>();
-        var in = new WireReader(message);
-        while (in.next()) {
-            if (in.tag() == BYTES + 1) {
-                var span = in.bytes();
-                long from = WireReader.findNumber(2, span);
-                spans.add(new Span(WireReader.findNumber(1, span), from, from + WireReader.findNumber(3, span)));
-            } else if (in.tag() == BYTES + 2) {
-                var gap = in.bytes();
-                gaps.add(new Gap(WireReader.findNumber(1, gap), WireReader.findNumber(2, gap)));
-            } else {
-                in.skip();
-            }
-        }
-        return new RevisionTimes(spans, gaps);
+        var spans = findAll(1, message).stream().map(span -> {
+            long from = findNumber(2, span);
+            return new Span(findNumber(1, span), from, from + findNumber(3, span));
+        });
+        var gaps = findAll(2, message).stream().map(gap -> new Gap(findNumber(1, gap), findNumber(2, gap)));
+        return new RevisionTimes(spans.toList(), gaps.toList());
     }
 }

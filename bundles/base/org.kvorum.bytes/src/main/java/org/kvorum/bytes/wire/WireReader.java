@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
@@ -128,6 +131,35 @@ public final class WireReader {
     public static Bytes findMessageOrEmpty(int field, Bytes message) {
         var found = findMessage(field, message);
         return found == null ? Bytes.EMPTY : found;
+    }
+
+    /** Returns all values of a repeated field of bytes or messages. */
+    public static List<Bytes> findAll(int field, Bytes message) {
+        return findAll(field, message, WireReader::bytes);
+    }
+
+    /** Returns all values of a repeated length-delimited field; {@code read} reads one, such as {@link #string}. */
+    public static <T> List<T> findAll(int field, Bytes message, Function<WireReader, T> read) {
+        var found = new ArrayList<T>();
+        var in = new WireReader(message);
+        while (in.seek(BYTES + field)) {
+            found.add(read.apply(in));
+        }
+        return found;
+    }
+
+    /** Returns all values of a repeated varint field, packed or not. */
+    public static List<Long> findNumbers(int field, Bytes message) {
+        var found = new ArrayList<Long>();
+        var in = new WireReader(message);
+        while (in.next()) {
+            if (in.tag() == VARINT + field || in.tag() == BYTES + field) {
+                in.varints(found::add);
+            } else {
+                in.skip();
+            }
+        }
+        return found;
     }
 
     /** Moves to the next field; returns {@code false} at the end of the message. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
-import static org.kvorum.bytes.wire.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.findAll;
+import static org.kvorum.bytes.wire.WireReader.findMessageOrEmpty;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kvorum.api.transport.PeerLeaseResponse;
@@ -31,7 +31,7 @@ public final class LeaseMessages {
 
     /** Reads a {@code LeaseKeepAliveRequest}. */
     public static long readRenewal(Bytes bytes) {
-        return readQuestion(bytes).leaseId();
+        return findNumber(1, bytes);
     }
 
     /** Returns a {@code LeaseKeepAliveResponse}. */
@@ -44,18 +44,8 @@ public final class LeaseMessages {
 
     /** Reads a {@code LeaseKeepAliveResponse}. */
     public static PeerLeaseResponse.Renewed readRenewed(Bytes bytes) {
-        long id = 0;
-        long ttl = 0;
-        var in = new WireReader(bytes);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + 1 -> WireReader.check(in.bytes());
-                case VARINT + 2 -> id = in.varint();
-                case VARINT + 3 -> ttl = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new PeerLeaseResponse.Renewed(id, ttl);
+        WireReader.check(findMessageOrEmpty(1, bytes));
+        return new PeerLeaseResponse.Renewed(findNumber(2, bytes), findNumber(3, bytes));
     }
 
     /** Returns the ids or the TTLs of several leases, each as 8 big-endian bytes. */
@@ -84,21 +74,8 @@ public final class LeaseMessages {
 
     /** Reads a {@code LeaseInternalRequest}. */
     public static Question readInternal(Bytes bytes) {
-        return readQuestion(WireReader.findMessageOrEmpty(1, bytes));
-    }
-
-    private static Question readQuestion(Bytes bytes) {
-        long id = 0;
-        boolean keys = false;
-        var in = new WireReader(bytes);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> id = in.varint();
-                case VARINT + 2 -> keys = in.bool();
-                default -> in.skip();
-            }
-        }
-        return new Question(id, keys);
+        var request = findMessageOrEmpty(1, bytes);
+        return new Question(findNumber(1, request), findNumber(2, request) != 0);
     }
 
     /** Returns a {@code LeaseInternalResponse}. As in etcd, its header is present but empty. */
@@ -116,25 +93,9 @@ public final class LeaseMessages {
 
     /** Reads a {@code LeaseInternalResponse}. */
     public static PeerLeaseResponse.Alive readAlive(Bytes bytes) {
-        return readTimeToLive(WireReader.findMessageOrEmpty(1, bytes));
-    }
-
-    private static PeerLeaseResponse.Alive readTimeToLive(Bytes bytes) {
-        long id = 0;
-        long remaining = 0;
-        long granted = 0;
-        List<Bytes> keys = new ArrayList<>();
-        var in = new WireReader(bytes);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + 1 -> WireReader.check(in.bytes());
-                case VARINT + 2 -> id = in.varint();
-                case VARINT + 3 -> remaining = in.varint();
-                case VARINT + 4 -> granted = in.varint();
-                case BYTES + 5 -> keys.add(in.bytes());
-                default -> in.skip();
-            }
-        }
-        return new PeerLeaseResponse.Alive(id, remaining, granted, keys);
+        var reply = findMessageOrEmpty(1, bytes);
+        WireReader.check(findMessageOrEmpty(1, reply));
+        return new PeerLeaseResponse.Alive(
+                findNumber(2, reply), findNumber(3, reply), findNumber(4, reply), findAll(5, reply));
     }
 }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.apply;
 
-import static org.kvorum.bytes.wire.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.proto.etcdserverpb.AlarmMember;
@@ -146,16 +145,7 @@ public final class Alarms {
     }
 
     private static AlarmRequest decode(Bytes message) {
-        long memberId = 0;
-        int kind = AlarmRequest.NONE;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + AlarmMember.MEMBERID_FIELD_NUMBER -> memberId = in.varint();
-                case VARINT + AlarmMember.ALARM_FIELD_NUMBER -> kind = in.int32();
-                default -> in.skip();
-            }
-        }
-        return new AlarmRequest(AlarmRequest.GET, memberId, kind);
+        int kind = (int) findNumber(AlarmMember.ALARM_FIELD_NUMBER, message);
+        return new AlarmRequest(AlarmRequest.GET, findNumber(AlarmMember.MEMBERID_FIELD_NUMBER, message), kind);
     }
 }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.start;
 
-import static org.kvorum.bytes.wire.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.proto.etcdserverpb.Metadata;
 
@@ -21,16 +20,8 @@ public record WalMetadata(long memberId, long clusterId) {
     }
 
     public static WalMetadata decode(Bytes metadata) {
-        long memberId = 0;
-        long clusterId = 0;
-        var in = new WireReader(metadata);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + Metadata.NODEID_FIELD_NUMBER -> memberId = in.varint();
-                case VARINT + Metadata.CLUSTERID_FIELD_NUMBER -> clusterId = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new WalMetadata(memberId, clusterId);
+        return new WalMetadata(
+                findNumber(Metadata.NODEID_FIELD_NUMBER, metadata),
+                findNumber(Metadata.CLUSTERID_FIELD_NUMBER, metadata));
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.state;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -186,19 +186,8 @@ public record BackendSnapshot(Disk disk, Path directory) {
         var batch = new WriteBatch();
         var in = new WireReader(block);
         while (in.next()) {
-            var bucket = Bytes.EMPTY;
-            var key = Bytes.EMPTY;
-            var value = Bytes.EMPTY;
-            var record = new WireReader(in.bytes());
-            while (record.next()) {
-                switch (record.tag()) {
-                    case BYTES + 1 -> bucket = record.bytes();
-                    case BYTES + 2 -> key = record.bytes();
-                    case BYTES + 3 -> value = record.bytes();
-                    default -> record.skip();
-                }
-            }
-            batch.put(new Bucket(bucket.toStringUtf8()), key, value);
+            var record = in.bytes();
+            batch.put(new Bucket(findBytes(1, record).toStringUtf8()), findBytes(2, record), findBytes(3, record));
         }
         return batch;
     }

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.rpc;
 
-import static org.kvorum.bytes.wire.WireReader.BYTES;
-
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,22 +18,11 @@ public final class Messages {
         return WireReader.findNumber(3, WireReader.findMessageOrEmpty(1, response));
     }
 
-    /** Returns all values of a repeated field of messages, strings or bytes. */
-    public static List<Bytes> repeated(int field, Bytes message) {
-        var values = new ArrayList<Bytes>();
-        for (var in = new WireReader(message); in.next(); ) {
-            if (in.tag() == BYTES + field) {
-                values.add(in.bytes());
-            } else {
-                in.skip();
-            }
-        }
-        return values;
-    }
-
     /** Returns all values of a repeated field of strings. */
     public static List<String> strings(int field, Bytes message) {
-        return repeated(field, message).stream().map(Bytes::toStringUtf8).toList();
+        return WireReader.findAll(field, message).stream()
+                .map(Bytes::toStringUtf8)
+                .toList();
     }
 
     /** Decodes a {@code mvccpb.KeyValue}. The entry has its own bytes, so a cache does not keep the whole response. */

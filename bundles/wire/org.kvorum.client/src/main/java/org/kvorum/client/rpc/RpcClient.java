@@ -107,9 +107,9 @@ public final class RpcClient {
     public CompletableFuture<List<String>> clientUrls(CallOptions options) {
         // linearizable, because a member that is partitioned may know an old cluster
         return call(ApiMethod.MEMBER_LIST, new WireWriter(2).bool(1, true).toBytes(), options)
-                .thenApply(response -> Messages.repeated(2, response).stream()
+                .thenApply(response -> WireReader.findAll(2, response).stream()
                         .filter(member -> WireReader.findNumber(5, member) == 0)
-                        .flatMap(member -> Messages.repeated(4, member).stream())
+                        .flatMap(member -> WireReader.findAll(4, member).stream())
                         .map(Bytes::toStringUtf8)
                         .sorted()
                         .toList());

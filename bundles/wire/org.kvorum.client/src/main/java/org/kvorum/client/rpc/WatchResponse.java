@@ -50,7 +50,7 @@ public record WatchResponse(
                 WireReader.findNumber(4, message) != 0,
                 WireReader.findNumber(5, message),
                 WireReader.findText(6, message),
-                Messages.repeated(11, message).stream()
+                WireReader.findAll(11, message).stream()
                         .map(WatchResponse::event)
                         .toList());
     }

@@ -168,7 +168,7 @@ final class RemoteKeyValue implements KvClient {
         if (depth > NESTING_MAX) {
             throw new KvorumException(StatusCode.INTERNAL, "the results of a transaction are nested too deeply");
         }
-        var results = Messages.repeated(3, response).stream().map(op -> result(op, revision, depth));
+        var results = WireReader.findAll(3, response).stream().map(op -> result(op, revision, depth));
         return new TxnResult(revision, WireReader.findNumber(2, response) != 0, results.toList());
     }
 
@@ -189,6 +189,6 @@ final class RemoteKeyValue implements KvClient {
     }
 
     private static List<KvEntry> entries(int field, Bytes response) {
-        return Messages.repeated(field, response).stream().map(Messages::entry).toList();
+        return WireReader.findAll(field, response).stream().map(Messages::entry).toList();
     }
 }

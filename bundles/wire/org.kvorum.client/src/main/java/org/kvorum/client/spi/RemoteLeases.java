@@ -101,14 +101,14 @@ final class RemoteLeases extends AbstractLeases {
     public CompletableFuture<LeaseState> state(long id, boolean keys) {
         return calls.request(ApiMethod.LEASE_TIME_TO_LIVE, withId(id).bool(2, keys), response -> {
             requireFound(WireReader.findNumber(3, response) >= 0);
-            return new LeaseState(id, duration(4, response), duration(3, response), Messages.repeated(5, response));
+            return new LeaseState(id, duration(4, response), duration(3, response), WireReader.findAll(5, response));
         });
     }
 
     @Override
     public CompletableFuture<List<Long>> all() {
         return calls.request(
-                ApiMethod.LEASE_LEASES, new WireWriter(0), response -> Messages.repeated(2, response).stream()
+                ApiMethod.LEASE_LEASES, new WireWriter(0), response -> WireReader.findAll(2, response).stream()
                         .map(lease -> WireReader.findNumber(1, lease))
                         .toList());
     }
