@@ -2,12 +2,16 @@
 package org.kvorum.raft;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.raft.quorum.VoteResult;
 
 /** A member that requests votes, or asks in a pre-vote whether it would get them (thesis, section 9.6). */
 final class Candidate extends RoleBehavior {
     private final boolean preVote;
+
+    /** Whether each member has granted its vote; only its first response counts. */
+    private final Map<Long, Boolean> votes = new TreeMap<>();
 
     Candidate(Consensus consensus, boolean preVote) {
         super(consensus);
@@ -39,8 +43,8 @@ final class Candidate extends RoleBehavior {
         if (message.preVote() != preVote) {
             return Outcome.IGNORED;
         }
-        consensus.tracker().recordVote(message.from(), message.granted());
-        var result = consensus.tracker().voteResult();
+        votes.putIfAbsent(message.from(), message.granted());
+        var result = consensus.tracker().quorum().result(votes);
         if (result == VoteResult.WON && (preVote || isOwnVoteDurable())) {
             if (preVote) {
                 consensus.elections().campaign(Elections.Kind.ELECTION);
@@ -60,7 +64,7 @@ final class Candidate extends RoleBehavior {
      * index and term.
      */
     private boolean isOwnVoteDurable() {
-        return consensus.tracker().hasVoteOf(consensus.id());
+        return votes.containsKey(consensus.id());
     }
 
     // A member that sends appends in this term has won its election.

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.TreeSet;
 
 /**
  * The membership at a point of the log ({@code raftpb.ConfState}). Ids are kept in the order given. The fields of a
- * joint configuration are only decoded: like etcd's server, Kvorum changes one member at a time.
+ * joint configuration are only decoded: like etcd's server, Kvorum changes one member at a time, so every old majority
+ * shares a member with every new one (thesis, section 4.1).
  *
  * @param voters the voters (of the incoming configuration when joint)
  * @param learners the learners
@@ -28,5 +31,44 @@ public record ConfState(
     /** Returns a configuration of voters and learners that is not joint. */
     public static ConfState of(List<Long> voters, List<Long> learners) {
         return new ConfState(voters, learners, List.of(), List.of(), false);
+    }
+
+    /** Returns it with sorted, distinct ids; throws {@link IllegalArgumentException} if Raft cannot use it. */
+    ConfState validated() {
+        if (!equals(of(voters, learners))) {
+            throw new IllegalArgumentException("a joint configuration, which no version of etcd writes: " + this);
+        }
+        if (!Collections.disjoint(learners, voters)) {
+            throw new IllegalArgumentException("learners must not vote");
+        }
+        return of(List.copyOf(new TreeSet<>(voters)), List.copyOf(new TreeSet<>(learners)));
+    }
+
+    /** Returns the membership after the change; throws {@link IllegalArgumentException} if no voter would be left. */
+    ConfState after(ConfChange change) {
+        var newVoters = new TreeSet<>(voters);
+        var newLearners = new TreeSet<>(learners);
+        // A change that was rejected after its proposal has the member id 0. The consensus does not use addresses.
+        if (change.nodeId() != 0 && change.type() != ConfChangeType.UPDATE_NODE) {
+            newVoters.remove(change.nodeId());
+            newLearners.remove(change.nodeId());
+            if (change.type() != ConfChangeType.REMOVE_NODE) {
+                (change.type() == ConfChangeType.ADD_NODE ? newVoters : newLearners).add(change.nodeId());
+            }
+        }
+        if (newVoters.isEmpty()) {
+            throw new IllegalArgumentException("all voters removed");
+        }
+        return of(List.copyOf(newVoters), List.copyOf(newLearners));
+    }
+
+    /** Returns whether the member belongs to the cluster, with or without a vote. */
+    boolean contains(long id) {
+        return isVoter(id) || learners.contains(id);
+    }
+
+    /** Returns whether the member votes. */
+    boolean isVoter(long id) {
+        return voters.contains(id);
     }
 }

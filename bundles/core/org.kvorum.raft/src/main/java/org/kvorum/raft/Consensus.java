@@ -4,9 +4,6 @@ package org.kvorum.raft;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.kvorum.raft.quorum.RaftMembership;
-import org.kvorum.raft.tracker.Inflights;
-import org.kvorum.raft.tracker.Tracker;
 
 /**
  * The state that all roles share: term, vote, leader, log and membership. Changes the role, and filters messages before
@@ -28,14 +25,14 @@ final class Consensus {
     private List<ReadState> readStates = new ArrayList<>();
 
     /** The membership at the last index that the state machine has applied. */
-    private RaftMembership machineMembership;
+    private ConfState machineMembership;
 
     /** Snapshots that this log has installed but the state machine has not applied yet. */
     private final ArrayDeque<Restored> restored = new ArrayDeque<>();
 
-    private record Restored(long index, RaftMembership membership) {}
+    private record Restored(long index, ConfState membership) {}
 
-    Consensus(RaftConfig config, RaftStorage storage) {
+    Consensus(RaftConfig config, MemoryLog storage) {
         this.config = config;
         this.log = new RaftLog(storage, config.backlog().maxApplyBytes());
         this.tracker = new Tracker(() ->
@@ -46,7 +43,7 @@ final class Consensus {
         log.restart(saved.commit(), config.applied());
         term = saved.term();
         vote = saved.vote();
-        machineMembership = Memberships.of(storage.confState());
+        machineMembership = storage.confState().validated();
         startWith(machineMembership);
     }
 
@@ -144,7 +141,6 @@ final class Consensus {
     void becomeCandidate(boolean preVote) {
         assert role.kind() != RaftRole.LEADER : "a leader does not campaign";
         if (preVote) {
-            tracker.resetVotes();
             leader = 0;
         } else {
             reset(term + 1);
@@ -202,8 +198,8 @@ final class Consensus {
      * <p>The state machine may still apply entries from before a snapshot that has already replaced the log. Such a
      * change affects only {@code machineMembership}, not the current membership.
      */
-    RaftMembership changeMembership(ConfChange change) {
-        machineMembership = Memberships.change(machineMembership, change);
+    ConfState changeMembership(ConfChange change) {
+        machineMembership = machineMembership.after(change);
         if (restored.isEmpty()) {
             switchTo(machineMembership);
         }
@@ -223,17 +219,17 @@ final class Consensus {
     }
 
     /** Adopts the membership of a snapshot, and resets the progress of all members. */
-    void restoreMembership(long snapshotIndex, RaftMembership membership) {
+    void restoreMembership(long snapshotIndex, ConfState membership) {
         restored.add(new Restored(snapshotIndex, membership));
         startWith(membership);
     }
 
-    private void startWith(RaftMembership membership) {
+    private void startWith(ConfState membership) {
         tracker.switchTo(membership, log.lastIndex() + 1);
         tracker.reset(log.lastIndex() + 1);
     }
 
-    private void switchTo(RaftMembership membership) {
+    private void switchTo(ConfState membership) {
         // A new member probably has no entries. Probe one index before the end, so that its response shows where to
         // start.
         tracker.switchTo(membership, Math.max(log.lastIndex(), 1));

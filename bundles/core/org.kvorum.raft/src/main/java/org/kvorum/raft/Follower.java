@@ -157,7 +157,7 @@ final class Follower extends RoleBehavior {
             log.requireNoConflict(snapshot.index(), snapshot.term());
             return false;
         }
-        var membership = Memberships.of(snapshot.confState());
+        var membership = snapshot.confState().validated();
         if (!membership.contains(consensus.id())) {
             // Ignore a snapshot from before this member was added: without this member in the membership, it would not
             // know that it belongs to the cluster.

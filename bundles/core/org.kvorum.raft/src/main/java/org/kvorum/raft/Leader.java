@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Set;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireFormatException;
-import org.kvorum.raft.tracker.Progress;
-import org.kvorum.raft.tracker.ProgressState;
 
 /** A member that leads. It is created for one term, with the state that only a leader has. */
 final class Leader extends RoleBehavior {
@@ -119,14 +117,12 @@ final class Leader extends RoleBehavior {
                 transferTo(successor);
             }
         }
-        if (consensus.timers().heartbeatTick()) {
-            if (isLeaving() && transferLeadership()) {
-                consensus.becomeFollower(consensus.term(), 0);
-                return;
-            }
-            replicator.heartbeat(reads.context());
-            resignIfDeclining();
+        if (isLeaving() && transferLeadership()) {
+            consensus.becomeFollower(consensus.term(), 0);
+            return;
         }
+        replicator.heartbeat(reads.context());
+        resignIfDeclining();
     }
 
     void prefer(Set<Long> successors, boolean isCutOff) {
@@ -180,8 +176,8 @@ final class Leader extends RoleBehavior {
                     && !askedToSucceed.contains(voter)
                     && member != null
                     && member.isRecentlyActive()
-                    && member.state() != ProgressState.SNAPSHOT) {
-                int rank = (member.state() == ProgressState.REPLICATE ? 2 : 0) + (preferred.contains(voter) ? 1 : 0);
+                    && member.state() != PeerStatus.Mode.SNAPSHOT) {
+                int rank = (member.state() == PeerStatus.Mode.REPLICATE ? 2 : 0) + (preferred.contains(voter) ? 1 : 0);
                 if (bestRank < rank || (0 < rank && rank == bestRank && most < member.match())) {
                     best = voter;
                     bestRank = rank;
@@ -288,7 +284,7 @@ final class Leader extends RoleBehavior {
         }
         try {
             var change = RaftCodec.decodeConfChange(entry.data());
-            Memberships.change(consensus.tracker().membership(), change);
+            consensus.tracker().membership().after(change);
             return true;
         } catch (WireFormatException | IllegalArgumentException e) {
             // Reject an invalid change now. Once committed, it would stop every member.
@@ -380,7 +376,7 @@ final class Leader extends RoleBehavior {
     public Outcome appendAccepted(Message.AppendAccepted message) {
         var member = heard(message.from());
         boolean news = member.accepted(message.index());
-        boolean probeAnswered = member.state() == ProgressState.PROBE && member.match() == message.index();
+        boolean probeAnswered = member.state() == PeerStatus.Mode.PROBE && member.match() == message.index();
         if (!news && !probeAnswered) {
             return Outcome.ACCEPTED;
         }
@@ -412,7 +408,7 @@ final class Leader extends RoleBehavior {
                 ? message.hintIndex()
                 : consensus.log().lastIndexWithTermUpTo(message.hintIndex(), message.hintTerm());
         if (member.rejected(message.index(), hint)) {
-            if (member.state() == ProgressState.REPLICATE) {
+            if (member.state() == PeerStatus.Mode.REPLICATE) {
                 member.becomeProbe();
             }
             replicator.send(message.from(), true);
@@ -425,7 +421,7 @@ final class Leader extends RoleBehavior {
         var member = heard(message.from());
         member.resume();
         // An append may have been lost: a probe has no response, or a full window does not move.
-        if (member.match() < consensus.log().lastIndex() || member.state() == ProgressState.PROBE) {
+        if (member.match() < consensus.log().lastIndex() || member.state() == PeerStatus.Mode.PROBE) {
             replicator.send(message.from(), true);
         }
 
@@ -450,7 +446,7 @@ final class Leader extends RoleBehavior {
     void unreachable(long id) {
         var member = consensus.tracker().progress(id);
         // An append was probably lost.
-        if (member != null && member.state() == ProgressState.REPLICATE) {
+        if (member != null && member.state() == PeerStatus.Mode.REPLICATE) {
             member.becomeProbe();
         }
         if (id == transferee && consensus.declinesLeadership()) {
@@ -462,7 +458,7 @@ final class Leader extends RoleBehavior {
     @Override
     void snapshotSent(long id, boolean arrived) {
         var member = consensus.tracker().progress(id);
-        if (member != null && member.state() == ProgressState.SNAPSHOT) {
+        if (member != null && member.state() == PeerStatus.Mode.SNAPSHOT) {
             if (!arrived) {
                 member.snapshotFailed();
             }
@@ -477,8 +473,7 @@ final class Leader extends RoleBehavior {
     @Override
     public Outcome transferLeader(Message.TransferLeader message) {
         long to = message.from();
-        var member = consensus.tracker().progress(to);
-        if (member == null || member.isLearner()) {
+        if (!consensus.tracker().membership().isVoter(to)) {
             return Outcome.NOT_A_VOTER;
         }
         if (to == consensus.id() || to == transferee) {

@@ -13,9 +13,9 @@ import org.kvorum.bytes.Bytes;
  * <p>Above a limit in bytes, the oldest entries are evicted: they still belong to the log, but are only on disk. The
  * member reads those that Raft {@linkplain #wanted wants}, and {@linkplain #lend lends} them to this log.
  *
- * <p>Belongs to the consensus thread.
+ * <p>Belongs to the consensus thread, and must not change during a call of {@link Raft}. It never blocks.
  */
-public final class MemoryLog implements RaftStorage {
+public final class MemoryLog {
     /** The most evicted entries whose checksums are kept. */
     public static final int CHECKSUMS_MAX = 20_000;
 
@@ -153,7 +153,10 @@ public final class MemoryLog implements RaftStorage {
         lent.restartAt(0);
     }
 
-    @Override
+    /**
+     * Returns whether {@link #entries} can begin at this index now. If not, the member has the entry read in the
+     * background, and {@link Raft#entriesFetched} follows.
+     */
     public boolean fetch(long index) {
         if (firstInMemory() <= index || (lent.firstIndex() <= index && index < lent.endIndex())) {
             return true;
@@ -209,32 +212,32 @@ public final class MemoryLog implements RaftStorage {
         }
     }
 
-    @Override
+    /** Returns the last saved hard state; called once, at startup. */
     public HardState hardState() {
         return hardState;
     }
 
-    @Override
+    /** Returns the membership at {@link RaftConfig#applied}; called once, at startup. */
     public ConfState confState() {
         return confState;
     }
 
-    @Override
+    /** Returns the index of the first entry, which follows the last compacted one. */
     public long firstIndex() {
         return firstIndex;
     }
 
-    @Override
+    /** Returns the index from which all entries are in memory. Of earlier ones, only terms and checksums are. */
     public long firstInMemory() {
         return entries.firstIndex();
     }
 
-    @Override
+    /** Returns the last index, {@code firstIndex() - 1} if there are no entries. */
     public long lastIndex() {
         return entries.endIndex() - 1;
     }
 
-    @Override
+    /** Returns the term of the entry; {@code firstIndex() - 1 <= index <= lastIndex()}. */
     public long term(long index) {
         if (firstInMemory() <= index) {
             return entries.get(index).term();
@@ -242,19 +245,26 @@ public final class MemoryLog implements RaftStorage {
         return index == firstIndex - 1 ? compactedTerm : evicted.term(index);
     }
 
-    @Override
+    /** Returns the {@link Entry#checksum} of an entry before {@link #firstInMemory}; 0 if it is unknown. */
     public int evictedChecksum(long index) {
         return firstIndex <= index && index < firstInMemory() ? evicted.checksum(index) : 0;
     }
 
-    @Override
+    /**
+     * Returns the entries from {@code low} (inclusive) to {@code high} (exclusive), limited to {@code maxBytes} as
+     * counted by {@link RaftCodec#entrySize}, but at least one; {@code firstIndex() <= low < high <= lastIndex() + 1}.
+     * Before {@link #firstInMemory}, {@link #fetch} must have returned true, and the result may end early.
+     */
     public List<Entry> entries(long low, long high, long maxBytes) {
         return firstInMemory() <= low
                 ? entries.slice(low, high, maxBytes)
                 : lent.slice(low, Math.min(high, lent.endIndex()), maxBytes);
     }
 
-    @Override
+    /**
+     * Returns the latest snapshot, or {@link Snapshot#EMPTY} if none can be sent now. Its index is at least
+     * {@code firstIndex() - 1}.
+     */
     public Snapshot snapshot() {
         return snapshot;
     }

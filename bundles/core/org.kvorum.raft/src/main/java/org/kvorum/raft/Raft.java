@@ -49,7 +49,7 @@ public final class Raft {
      * Continues from the state in the storage and from {@link RaftConfig#applied}. A new member has an empty storage,
      * or a {@link BootstrapEntries}.
      */
-    public Raft(RaftConfig config, RaftStorage storage) {
+    public Raft(RaftConfig config, MemoryLog storage) {
         this.consensus = new Consensus(config, storage);
         this.handedOutHardState = consensus.hardState();
         this.handedOutSoftState = consensus.softState();
@@ -125,7 +125,7 @@ public final class Raft {
         return consensus.role().forgetLeader();
     }
 
-    /** Reports that the storage has entries for which {@link RaftStorage#fetch} has returned false. */
+    /** Reports that the storage has entries for which {@link MemoryLog#fetch} has returned false. */
     public void entriesFetched() {
         if (consensus.role() instanceof Leader leader) {
             leader.entriesFetched();
@@ -245,7 +245,7 @@ public final class Raft {
      *     rejected it
      */
     public ConfState applyConfChange(ConfChange change) {
-        return Memberships.toConfState(consensus.changeMembership(change));
+        return consensus.changeMembership(change);
     }
 
     /** Reports that the state machine has applied all entries up to the index, or a snapshot at it. Idempotent. */
@@ -290,7 +290,7 @@ public final class Raft {
                 log.firstIndex(),
                 log.lastIndex(),
                 consensus.role().transferee(),
-                Memberships.toConfState(consensus.tracker().membership()),
+                consensus.tracker().membership(),
                 peers());
     }
 
@@ -299,20 +299,15 @@ public final class Raft {
         if (consensus.role().kind() == RaftRole.LEADER) {
             for (long id : consensus.tracker().ids()) {
                 var member = Objects.requireNonNull(consensus.tracker().progress(id));
-                var mode =
-                        switch (member.state()) {
-                            case PROBE -> PeerStatus.Mode.PROBE;
-                            case REPLICATE -> PeerStatus.Mode.REPLICATE;
-                            case SNAPSHOT -> PeerStatus.Mode.SNAPSHOT;
-                        };
+
                 peers.put(
                         id,
                         new PeerStatus(
                                 member.match(),
                                 member.next(),
-                                mode,
+                                member.state(),
                                 member.isRecentlyActive(),
-                                member.isLearner(),
+                                !consensus.tracker().membership().isVoter(id),
                                 member.inflightMessages()));
             }
         }

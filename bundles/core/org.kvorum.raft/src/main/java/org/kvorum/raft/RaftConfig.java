@@ -23,21 +23,19 @@ public record RaftConfig(
      *
      * @param electionTicks ticks without a leader after which a follower campaigns; the real timeout is random, from
      *     this value to just below twice this value
-     * @param heartbeatTicks ticks between two heartbeats of a leader; less than {@code electionTicks}
      * @param preVote whether a candidate first asks if it would win, so that a returning member does not disturb a
      *     working leader
      * @param checkQuorum whether a leader steps down if a quorum does not respond for an election timeout, and
      *     followers refuse to vote while they hear a leader
      */
-    public record Elections(int electionTicks, int heartbeatTicks, boolean preVote, boolean checkQuorum) {
+    public record Elections(int electionTicks, boolean preVote, boolean checkQuorum) {
         /**
          * Checks the settings.
          *
          * @throws IllegalArgumentException with the violated rule
          */
         public Elections {
-            check(0 < heartbeatTicks, "heartbeatTicks must be positive");
-            check(heartbeatTicks < electionTicks, "electionTicks must be greater than heartbeatTicks");
+            check(1 < electionTicks, "electionTicks must be greater than the one tick between two heartbeats");
         }
     }
 
@@ -86,17 +84,17 @@ public record RaftConfig(
      */
     public static RaftConfig of(long id, RandomGenerator random) {
         return new RaftConfig(
-                id, new Elections(10, 1, true, true), new Flow(MIB, 512, 0), new Backlog(0, 64 * MIB), 0, random);
+                id, new Elections(10, true, true), new Flow(MIB, 512, 0), new Backlog(0, 64 * MIB), 0, random);
     }
 
-    /** Returns this configuration with other timeouts. */
-    public RaftConfig withTicks(int election, int heartbeat) {
-        return with(new Elections(election, heartbeat, elections.preVote(), elections.checkQuorum()));
+    /** Returns this configuration with another election timeout. */
+    public RaftConfig withTicks(int election) {
+        return with(new Elections(election, elections.preVote(), elections.checkQuorum()));
     }
 
     /** Returns this configuration with or without pre-vote and check-quorum. */
     public RaftConfig withElections(boolean preVote, boolean checkQuorum) {
-        return with(new Elections(elections.electionTicks(), elections.heartbeatTicks(), preVote, checkQuorum));
+        return with(new Elections(elections.electionTicks(), preVote, checkQuorum));
     }
 
     private RaftConfig with(Elections other) {

@@ -17,7 +17,7 @@ import java.util.Optional;
  * </pre>
  */
 final class RaftLog {
-    private final RaftStorage storage;
+    private final MemoryLog storage;
     private final Unstable unstable;
     private final long maxApplyBytes;
 
@@ -34,7 +34,7 @@ final class RaftLog {
     /** Committed entries that were returned together. */
     private record Batch(long lastIndex, long bytes, long payloadBytes) {}
 
-    RaftLog(RaftStorage storage, long maxApplyBytes) {
+    RaftLog(MemoryLog storage, long maxApplyBytes) {
         this.storage = storage;
         this.maxApplyBytes = maxApplyBytes;
         this.unstable = new Unstable(storage.lastIndex() + 1);

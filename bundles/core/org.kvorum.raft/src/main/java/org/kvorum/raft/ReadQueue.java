@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.raft.quorum.Majority;
 
 /**
  * Linearizable reads that wait until a quorum has confirmed the leadership (thesis, section 6.4).

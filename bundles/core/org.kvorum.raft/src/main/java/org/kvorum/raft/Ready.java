@@ -27,11 +27,8 @@ public final class Ready {
     private final Optional<SoftState> softState;
     private final Optional<HardState> hardState;
     private final boolean mustSync;
-    private final Optional<Snapshot> snapshot;
-    private final List<Entry> entries;
-    private final List<Message> messages;
-    private final List<Message> messagesAfterAppend;
-    private final List<Entry> committedEntries;
+    private final LogWork work;
+    private final Outbox.Mail mail;
     private final boolean repeats;
     private final List<ReadState> readStates;
     private final Acknowledgement acknowledgement;
@@ -48,11 +45,8 @@ public final class Ready {
         this.softState = softState;
         this.hardState = hardState;
         this.mustSync = mustSync;
-        this.snapshot = work.snapshot();
-        this.entries = work.entries();
-        this.committedEntries = work.committed();
-        this.messages = mail.now();
-        this.messagesAfterAppend = mail.afterAppend();
+        this.work = work;
+        this.mail = mail;
         this.repeats = repeats;
         this.readStates = List.copyOf(readStates);
         this.acknowledgement = acknowledgement;
@@ -98,12 +92,12 @@ public final class Ready {
      * are obsolete.
      */
     public Optional<Snapshot> snapshot() {
-        return snapshot;
+        return work.snapshot();
     }
 
     /** Returns the entries to append. They replace existing entries from the same index on. */
     public List<Entry> entries() {
-        return entries;
+        return work.entries();
     }
 
     /**
@@ -111,19 +105,19 @@ public final class Ready {
      * snapshot of the state machine. It must do so if the log's snapshot is older than the receiver's membership.
      */
     public List<Message> messages() {
-        return messages;
+        return mail.now();
     }
 
     /**
      * Returns the messages to send after the data of this and all earlier Readies is durable, because they confirm it.
      */
     public List<Message> messagesAfterAppend() {
-        return messagesAfterAppend;
+        return mail.afterAppend();
     }
 
     /** Returns the entries to apply, which are durable on this member and follow those of earlier Readies. */
     public List<Entry> committedEntries() {
-        return committedEntries;
+        return work.committed();
     }
 
     /** Returns the linearizable reads whose index is known now. */
@@ -138,8 +132,8 @@ public final class Ready {
      */
     public boolean canWait() {
         return !mustSync
-                && snapshot.isEmpty()
-                && entries.isEmpty()
+                && snapshot().isEmpty()
+                && entries().isEmpty()
                 && repeats
                 && acknowledgement.toSelf().isEmpty();
     }
@@ -147,9 +141,9 @@ public final class Ready {
     /** Returns whether there is data to save, or a message that waits for saved data. */
     public boolean hasAppend() {
         return hardState.isPresent()
-                || snapshot.isPresent()
-                || !entries.isEmpty()
-                || !messagesAfterAppend.isEmpty()
+                || snapshot().isPresent()
+                || !entries().isEmpty()
+                || !messagesAfterAppend().isEmpty()
                 || !acknowledgement.toSelf().isEmpty();
     }
 }

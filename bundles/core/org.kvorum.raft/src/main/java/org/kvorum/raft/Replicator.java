@@ -3,9 +3,6 @@ package org.kvorum.raft;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.raft.tracker.Progress;
-import org.kvorum.raft.tracker.ProgressState;
-import org.kvorum.raft.tracker.Tracker;
 
 /**
  * Sends entries to the other members, as fast as their progress allows (paper, section 5.3; thesis, section 10.2.2).
@@ -75,7 +72,7 @@ final class Replicator {
                         id, consensus.id(), consensus.term(), previous, log.term(previous), entries, log.committed()));
         member.sentEntries(entries.size(), RaftLog.payloadOf(entries));
         // An empty probe commits nothing beyond its position.
-        boolean emptyProbe = entries.isEmpty() && member.state() == ProgressState.PROBE;
+        boolean emptyProbe = entries.isEmpty() && member.state() == PeerStatus.Mode.PROBE;
         member.sentCommit(emptyProbe ? Math.min(previous, log.committed()) : log.committed());
         return true;
     }

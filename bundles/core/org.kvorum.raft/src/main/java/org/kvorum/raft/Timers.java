@@ -8,7 +8,7 @@ package org.kvorum.raft;
 final class Timers {
     private final RaftConfig config;
     private int electionElapsed;
-    private int heartbeatElapsed;
+
     private int electionTimeout;
 
     Timers(RaftConfig config) {
@@ -16,10 +16,10 @@ final class Timers {
         restart();
     }
 
-    /** Restarts all timers, with a new random election timeout. */
+    /** Restarts the election timer, with a new random election timeout. */
     void restart() {
         electionElapsed = 0;
-        heartbeatElapsed = 0;
+
         electionTimeout = config.elections().electionTicks()
                 + config.random().nextInt(config.elections().electionTicks());
     }
@@ -42,16 +42,6 @@ final class Timers {
             return false;
         }
         electionElapsed = 0;
-        return true;
-    }
-
-    /** Counts a tick of a leader; returns whether a heartbeat is due, and then restarts the timer. */
-    boolean heartbeatTick() {
-        heartbeatElapsed++;
-        if (heartbeatElapsed < config.elections().heartbeatTicks()) {
-            return false;
-        }
-        heartbeatElapsed = 0;
         return true;
     }
 

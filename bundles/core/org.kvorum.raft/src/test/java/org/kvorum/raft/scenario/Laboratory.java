@@ -131,7 +131,7 @@ final class Laboratory {
     private static RaftConfig config(long id, Notebook.Command command) {
         RandomGenerator shortest = () -> 0;
         return RaftConfig.of(id, shortest)
-                .withTicks((int) command.number("election", 3), 1)
+                .withTicks((int) command.number("election", 3))
                 .withElections(
                         command.arguments().contains("pre-vote")
                                 || command.options()

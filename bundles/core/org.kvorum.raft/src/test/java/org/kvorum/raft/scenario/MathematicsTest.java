@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.raft.Majority;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
-import org.kvorum.raft.quorum.Majority;
 
 /** Tests quorums and membership changes without running members. */
 class MathematicsTest {

@@ -59,7 +59,7 @@ final class Simulation {
 
     private RaftConfig config(long id) {
         return RaftConfig.of(id, new Random(random.nextLong()))
-                .withTicks(electionTicks, 1 + random.nextInt(2))
+                .withTicks(electionTicks)
                 .withElections(preVote, checkQuorum)
                 .withFlow(20 + random.nextInt(200), 1 + random.nextInt(5), random.nextBoolean() ? 0 : 1000)
                 .withBacklog(random.nextBoolean() ? 0 : 200, 50 + random.nextInt(200));

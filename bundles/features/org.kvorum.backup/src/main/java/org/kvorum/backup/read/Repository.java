@@ -26,7 +26,6 @@ import org.kvorum.backup.format.Histories;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.format.UnreadableObjectException;
-import org.kvorum.raft.tracker.Progress;
 import org.kvorum.settings.MemberSettings;
 
 /** A backup that is opened for reading. See {@link BackupRepository}. */

@@ -265,7 +265,7 @@ public final class ServerSettings {
     /** Returns the configuration of Raft for this member. */
     public RaftConfig raft(long memberId, Environment environment) {
         var raft = RaftConfig.of(memberId, environment.random())
-                .withTicks(Math.max(ELECTION_TICKS_MIN, electionTicks()), 1)
+                .withTicks(Math.max(ELECTION_TICKS_MIN, electionTicks()))
                 .withElections(get(Setting.PRE_VOTE), true);
         var flow = raft.flow();
         // A follower keeps appends in memory until they are on its disk. Its heap is assumed to be like this one.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.raft.quorum;
+package org.kvorum.raft;
 
 /** The result of the votes so far. */
 public enum VoteResult {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.raft.tracker;
+package org.kvorum.raft;
 
 /**
  * The leader's view of one member's log, with the flow control for sending to it.
@@ -18,48 +18,45 @@ package org.kvorum.raft.tracker;
  *     +------- through or failed -------------+
  * </pre>
  */
-public final class Progress {
+final class Progress {
     private final Inflights inflights;
-    private final boolean learner;
-
     private long match;
     private long next;
     private long sentCommit;
     private long pendingSnapshot;
-    private ProgressState state = ProgressState.PROBE;
+    private PeerStatus.Mode state = PeerStatus.Mode.PROBE;
     private boolean recentlyActive;
     private boolean paused;
     private boolean probed;
 
     /** Creates the progress of a member about which nothing is known yet; sending starts at {@code next}. */
-    public Progress(long next, boolean learner, Inflights inflights) {
+    Progress(long next, Inflights inflights) {
         assert 0 < next : next;
         this.next = next;
-        this.learner = learner;
         this.inflights = inflights;
     }
 
     /** Changes to PROBE: sends one append at a time. */
-    public void becomeProbe() {
+    void becomeProbe() {
         // The entries in the snapshot need not be sent again, even if the member has not confirmed it.
-        long from = state == ProgressState.SNAPSHOT ? Math.max(match, pendingSnapshot) : match;
-        reset(ProgressState.PROBE, from + 1);
+        long from = state == PeerStatus.Mode.SNAPSHOT ? Math.max(match, pendingSnapshot) : match;
+        reset(PeerStatus.Mode.PROBE, from + 1);
         sentCommit = Math.min(sentCommit, next - 1);
     }
 
     /** Changes to REPLICATE: sends without waiting for responses. */
-    public void becomeReplicate() {
-        reset(ProgressState.REPLICATE, match + 1);
+    void becomeReplicate() {
+        reset(PeerStatus.Mode.REPLICATE, match + 1);
     }
 
     /** Changes to SNAPSHOT: sends nothing until the snapshot at {@code index} has arrived. */
-    public void becomeSnapshot(long index) {
-        reset(ProgressState.SNAPSHOT, index + 1);
+    void becomeSnapshot(long index) {
+        reset(PeerStatus.Mode.SNAPSHOT, index + 1);
         pendingSnapshot = index;
         sentCommit = index;
     }
 
-    private void reset(ProgressState newState, long newNext) {
+    private void reset(PeerStatus.Mode newState, long newNext) {
         state = newState;
         next = newNext;
         pendingSnapshot = 0;
@@ -69,7 +66,7 @@ public final class Progress {
     }
 
     /** Records that an append with {@code count} entries was sent. */
-    public void sentEntries(int count, long bytes) {
+    void sentEntries(int count, long bytes) {
         switch (state) {
             case REPLICATE -> {
                 if (0 < count) {
@@ -88,17 +85,17 @@ public final class Progress {
     }
 
     /** Returns whether sending {@code commit} would advance the member's commit index. */
-    public boolean canBumpCommit(long commit) {
+    boolean canBumpCommit(long commit) {
         return sentCommit < commit && sentCommit < next - 1;
     }
 
     /** Records the commit index that was sent to the member. */
-    public void sentCommit(long commit) {
+    void sentCommit(long commit) {
         sentCommit = commit;
     }
 
     /** Records that the member has the log up to {@code index}; returns whether this is new. */
-    public boolean accepted(long index) {
+    boolean accepted(long index) {
         if (index <= match) {
             return false;
         }
@@ -112,8 +109,8 @@ public final class Progress {
      * Records that the member has no entry, or a different one, at {@code index}, and may agree at {@code hint};
      * returns whether this is new.
      */
-    public boolean rejected(long index, long hint) {
-        if (state == ProgressState.REPLICATE) {
+    boolean rejected(long index, long hint) {
+        if (state == PeerStatus.Mode.REPLICATE) {
             if (index <= match) {
                 return false;
             }
@@ -134,27 +131,27 @@ public final class Progress {
     }
 
     /** Removes answered appends from the window. */
-    public void freeInflights(long upToIndex) {
+    void freeInflights(long upToIndex) {
         inflights.freeUpTo(upToIndex);
     }
 
     /** Records that the snapshot did not arrive. */
-    public void snapshotFailed() {
+    void snapshotFailed() {
         pendingSnapshot = 0;
     }
 
     /** Returns whether nothing may be sent now. */
-    public boolean isPaused() {
-        return state == ProgressState.SNAPSHOT || paused;
+    boolean isPaused() {
+        return state == PeerStatus.Mode.SNAPSHOT || paused;
     }
 
     /** Pauses sending until the member responds. */
-    public void pause() {
+    void pause() {
         paused = true;
     }
 
     /** Allows one more append. */
-    public void resume() {
+    void resume() {
         paused = false;
     }
 
@@ -162,56 +159,38 @@ public final class Progress {
      * Returns whether an append may have entries. Own rule: a repeated probe has none. Each round of reads repeats it,
      * and the first one may only be slow; the response to an empty one tells as much.
      */
-    public boolean takesEntries() {
-        return state == ProgressState.REPLICATE ? !inflights.isFull() : !probed;
+    boolean takesEntries() {
+        return state == PeerStatus.Mode.REPLICATE ? !inflights.isFull() : !probed;
     }
 
     /** Returns the number of unanswered appends. */
-    public int inflightMessages() {
+    int inflightMessages() {
         return inflights.count();
     }
 
     /** Returns the highest index at which the logs are known to agree. */
-    public long match() {
+    long match() {
         return match;
     }
 
     /** Returns the index of the next entry to send. */
-    public long next() {
+    long next() {
         return next;
     }
 
     /** Returns the current send mode. */
-    public ProgressState state() {
+    PeerStatus.Mode state() {
         return state;
     }
 
-    /** Returns whether the member has no vote. */
-    public boolean isLearner() {
-        return learner;
-    }
-
     /** Returns whether the member has responded since the last quorum check. */
-    public boolean isRecentlyActive() {
+    boolean isRecentlyActive() {
         return recentlyActive;
     }
 
     /** Records whether the member has responded. */
-    public void setRecentlyActive(boolean active) {
+    void setRecentlyActive(boolean active) {
         recentlyActive = active;
-    }
-
-    /** Returns the same progress for a member that became a learner or a voter. */
-    public Progress withLearner(boolean newLearner) {
-        var changed = new Progress(next, newLearner, inflights);
-        changed.match = match;
-        changed.sentCommit = sentCommit;
-        changed.pendingSnapshot = pendingSnapshot;
-        changed.state = state;
-        changed.recentlyActive = recentlyActive;
-        changed.paused = paused;
-        changed.probed = probed;
-        return changed;
     }
 
     /** Returns a line for test scenarios and logs, such as {@code REPLICATE match=5 next=6 inflight=1}. */
@@ -219,9 +198,6 @@ public final class Progress {
     public String toString() {
         var text = new StringBuilder().append(state).append(" match=").append(match);
         text.append(" next=").append(next);
-        if (learner) {
-            text.append(" learner");
-        }
         if (isPaused()) {
             text.append(" paused");
         }

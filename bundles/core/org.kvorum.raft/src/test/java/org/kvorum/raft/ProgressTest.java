@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.raft.tracker;
+package org.kvorum.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {
-    private final Progress progress = new Progress(6, false, new Inflights(3, 100));
+    private final Progress progress = new Progress(6, new Inflights(3, 100));
 
     @Test
     void probeWaitsForAnAnswerAfterEachAppendWithEntries() {
@@ -104,13 +106,14 @@ class ProgressTest {
 
     @Test
     void promotionKeepsTheProgress() {
-        var learner = new Progress(6, true, new Inflights(3, 0));
+        var tracker = new Tracker(() -> new Inflights(3, 0));
+        tracker.switchTo(ConfState.of(List.of(1L), List.of(2L)), 6);
+        var learner = Objects.requireNonNull(tracker.progress(2));
         learner.accepted(5);
         learner.becomeReplicate();
         learner.sentEntries(1, 10);
-        var voter = learner.withLearner(false);
-        assertThat(voter).hasToString("REPLICATE match=5 next=7 inactive inflight=1");
-        assertThat(learner).hasToString("REPLICATE match=5 next=7 learner inactive inflight=1");
+        tracker.switchTo(ConfState.of(List.of(1L, 2L), List.of()), 9);
+        assertThat(tracker.progress(2)).hasToString("REPLICATE match=5 next=7 inflight=1");
     }
 
     @Test

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.raft.tracker;
+package org.kvorum.raft;
 
 import java.util.ArrayDeque;
 
 /** The unanswered appends to a member, in order: a window limited by messages and by bytes. */
-public final class Inflights {
+final class Inflights {
     private final int maxMessages;
     private final long maxBytes;
 
@@ -17,44 +17,44 @@ public final class Inflights {
      * Creates an empty window. A single message may exceed {@code maxBytes}, so that a large one can be sent at all; 0
      * means no limit.
      */
-    public Inflights(int maxMessages, long maxBytes) {
+    Inflights(int maxMessages, long maxBytes) {
         assert 0 < maxMessages : maxMessages;
         this.maxMessages = maxMessages;
         this.maxBytes = maxBytes;
     }
 
     /** Adds a message that ends with the entry at {@code lastIndex}. */
-    public void add(long lastIndex, long size) {
+    void add(long lastIndex, long size) {
         assert !isFull() : "window is full";
         sent.add(new Sent(lastIndex, size));
         bytes += size;
     }
 
     /** Removes all messages that end at or before {@code index}. */
-    public void freeUpTo(long index) {
+    void freeUpTo(long index) {
         while (!sent.isEmpty() && sent.element().lastIndex() <= index) {
             bytes -= sent.remove().size();
         }
     }
 
     /** Removes all messages. */
-    public void reset() {
+    void reset() {
         sent.clear();
         bytes = 0;
     }
 
     /** Returns whether the window is full, so that nothing more may be sent before a response. */
-    public boolean isFull() {
+    boolean isFull() {
         return sent.size() == maxMessages || (0 < maxBytes && maxBytes <= bytes);
     }
 
     /** Returns the number of unanswered messages. */
-    public int count() {
+    int count() {
         return sent.size();
     }
 
     /** Returns the size of unanswered messages in bytes. */
-    public long bytes() {
+    long bytes() {
         return bytes;
     }
 }

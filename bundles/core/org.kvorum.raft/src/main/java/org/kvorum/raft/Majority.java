@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.raft.quorum;
+package org.kvorum.raft;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -49,10 +49,5 @@ public final class Majority {
             return VoteResult.WON;
         }
         return isReachedBy(id -> votes.getOrDefault(id, true)) ? VoteResult.PENDING : VoteResult.LOST;
-    }
-
-    @Override
-    public String toString() {
-        return Arrays.toString(ids);
     }
 }
