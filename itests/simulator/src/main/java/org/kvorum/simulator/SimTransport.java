@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.transport.DatabaseSource;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerHandler;
@@ -28,6 +28,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.spi.storage.StorageException;
 
 /**
  * The transport of one member in the simulated network. Every message is encoded and decoded, so that objects shared by
@@ -279,16 +280,16 @@ final class SimTransport implements Transport {
     // ------------------------------------------------------------ snapshots
 
     @Override
-    public void sendSnapshot(Message.InstallSnapshot message, DatabaseSource database) {
+    public void sendSnapshot(Message.InstallSnapshot message, SnapshotContent database) {
         loop.execute(() -> readAndSend(message, database));
     }
 
-    private void readAndSend(Message.InstallSnapshot message, DatabaseSource database) {
+    private void readAndSend(Message.InstallSnapshot message, SnapshotContent database) {
         long to = message.to();
         Bytes content;
         try (database) {
             content = read(database);
-        } catch (IOException e) {
+        } catch (IOException | StorageException e) {
             handler.reportSnapshot(to, false);
             return;
         }
@@ -314,7 +315,7 @@ final class SimTransport implements Transport {
         loop.schedule(SNAPSHOT_TIMEOUT.plus(network.backlog(machine)), () -> outcome.is(false));
     }
 
-    private static Bytes read(DatabaseSource database) throws IOException {
+    private static Bytes read(SnapshotContent database) throws IOException {
         var buffer = ByteBuffer.allocate(Math.toIntExact(database.sizeBytes()));
         while (buffer.hasRemaining()) {
             if (database.read(buffer) < 0) {

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.StepProgress;
-import org.kvorum.api.transport.DatabaseSource;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.SendFailure;
@@ -171,7 +171,7 @@ final class NettyTransport implements Transport, Directory {
     }
 
     @Override
-    public void sendSnapshot(Message.InstallSnapshot message, DatabaseSource database) {
+    public void sendSnapshot(Message.InstallSnapshot message, SnapshotContent database) {
         local.loop()
                 .run(
                         () -> {

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.member.StepProgress;
-import org.kvorum.api.transport.DatabaseSource;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.itests.support.FaultProxy;
 import org.kvorum.raft.ConfState;
@@ -293,7 +293,7 @@ final class SnapshotTransferTest {
     }
 
     /** A source that delivers its bytes only when the test allows it. */
-    private static final class SlowDatabase implements DatabaseSource {
+    private static final class SlowDatabase implements SnapshotContent {
         final CountDownLatch asked = new CountDownLatch(1);
         final CountDownLatch allowed = new CountDownLatch(1);
         final AtomicInteger freeReads = new AtomicInteger();
@@ -329,7 +329,7 @@ final class SnapshotTransferTest {
     }
 
     /** A source whose neighbouring bytes all differ, and that may end before its announced size. */
-    private static final class Database implements DatabaseSource {
+    private static final class Database implements SnapshotContent {
         private final long size;
         private final long actual;
         private long position;

@@ -62,7 +62,7 @@ record Supervised(
 
     @Override
     public CompletableFuture<SnapshotContent> snapshot(Runnable onCapture) {
-        return snapshots.take(onCapture).thenApply(DatabaseSnapshots.Snapshot::snapshot);
+        return snapshots.take(onCapture, () -> {}).thenApply(DatabaseSnapshots.Snapshot::snapshot);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.OptionalLong;
 import org.kvorum.api.member.StepProgress;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -64,7 +65,7 @@ public interface Transport extends AutoCloseable {
      * Sends a snapshot followed by the database. Closes the source, then reports the outcome to
      * {@link PeerHandler#reportSnapshot}, exactly once.
      */
-    void sendSnapshot(Message.InstallSnapshot message, DatabaseSource database);
+    void sendSnapshot(Message.InstallSnapshot message, SnapshotContent database);
 
     /**
      * Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable; empty if it is not

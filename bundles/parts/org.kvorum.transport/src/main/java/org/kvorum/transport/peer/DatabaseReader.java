@@ -5,7 +5,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.util.zip.CRC32C;
-import org.kvorum.api.transport.DatabaseSource;
+import org.kvorum.api.storage.SnapshotContent;
+import org.kvorum.spi.storage.StorageException;
 
 /** Reads the bytes of a database, followed by their CRC-32C. File loop only. */
 final class DatabaseReader {
@@ -14,11 +15,11 @@ final class DatabaseReader {
     /** The most pieces of one step of a seek, so that other tasks of the loop do not wait too long. */
     private static final int SEEK_PIECES = 64;
 
-    private final DatabaseSource database;
+    private final SnapshotContent database;
     private final CRC32C checksum = new CRC32C();
     private long position;
 
-    DatabaseReader(DatabaseSource database) {
+    DatabaseReader(SnapshotContent database) {
         this.database = database;
     }
 
@@ -38,6 +39,10 @@ final class DatabaseReader {
                 }
             }
             checksum.update(piece.nioBuffer(0, count));
+        } catch (StorageException e) {
+            piece.release();
+            // The backend has reported any corruption. Only the transfer ends.
+            throw new IOException(e.getMessage(), e);
         } catch (IOException | RuntimeException e) {
             piece.release();
             throw e;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.transport.DatabaseSource;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.UnexpectedErrors;
@@ -141,7 +141,7 @@ public final class Peer {
     }
 
     /** Sends a snapshot and the database. */
-    public void sendSnapshot(Message.InstallSnapshot message, DatabaseSource database) {
+    public void sendSnapshot(Message.InstallSnapshot message, SnapshotContent database) {
         var upload = new SnapshotUpload(id, local, urls, activity, message, database, uploads::remove);
         uploads.add(upload);
         upload.start();

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.transport.DatabaseSource;
+import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.ErrorText;
@@ -41,7 +41,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
     private final TransportContext local;
     private final PeerUrls urls;
     private final Activity activity;
-    private final DatabaseSource database;
+    private final SnapshotContent database;
     private final SnapshotRequest.Content content;
     private final Consumer<SnapshotUpload> ended;
     private final long begunNanos;
@@ -58,7 +58,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
             PeerUrls urls,
             Activity activity,
             Message.InstallSnapshot message,
-            DatabaseSource database,
+            SnapshotContent database,
             Consumer<SnapshotUpload> ended) {
         this.peerId = peerId;
         this.local = local;

@@ -27,11 +27,11 @@ public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership me
 
     /** Creates a snapshot of the state at the time when the apply loop runs the request; any thread. */
     public CompletableFuture<Snapshot> take() {
-        return take(() -> {});
+        return take(() -> {}, () -> {});
     }
 
-    /** Like {@link #take()}, and runs a task on the apply loop at that time. */
-    public CompletableFuture<Snapshot> take(Runnable onCapture) {
+    /** Like {@link #take()}, and runs a task on the apply loop at that time, and one after the snapshot is closed. */
+    public CompletableFuture<Snapshot> take(Runnable onCapture, Runnable onClose) {
         var taken = new CompletableFuture<Snapshot>();
         loops.apply().execute(() -> {
             // Read all of this on the apply loop, so that the index, the members and the records are consistent.
@@ -43,8 +43,8 @@ public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership me
                 try {
                     // Not on the apply loop, where corruption in the store would stop the member.
                     var at = ConsistentIndex.of(view);
-                    taken.complete(new Snapshot(
-                            at, confState, legacyStore, new OwningSnapshot(format.snapshot(view, Bucket.all()), view)));
+                    var content = new OwningSnapshot(format.snapshot(view, Bucket.all()), view, onClose);
+                    taken.complete(new Snapshot(at, confState, legacyStore, content));
                 } catch (RuntimeException e) {
                     view.close();
                     taken.completeExceptionally(e);
@@ -58,11 +58,13 @@ public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership me
     private static final class OwningSnapshot implements SnapshotContent {
         private final SnapshotContent snapshot;
         private final StoreView view;
+        private final Runnable onClose;
         private boolean closed;
 
-        OwningSnapshot(SnapshotContent snapshot, StoreView view) {
+        OwningSnapshot(SnapshotContent snapshot, StoreView view, Runnable onClose) {
             this.snapshot = snapshot;
             this.view = view;
+            this.onClose = onClose;
         }
 
         @Override
@@ -86,6 +88,7 @@ public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership me
                 closed = true;
                 snapshot.close();
                 view.close();
+                onClose.run();
             }
         }
     }

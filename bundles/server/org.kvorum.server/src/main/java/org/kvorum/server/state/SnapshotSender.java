@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.state;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.kvorum.api.storage.SnapshotContent;
-import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Snapshot;
-import org.kvorum.spi.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +92,7 @@ public final class SnapshotSender {
             kept.put(number, message.snapshot().index());
         }
         var unused = ended.thenRun(() -> over(number));
-        unused = snapshots.take().handle((taken, error) -> {
+        unused = snapshots.take(() -> {}, () -> ended.complete(null)).handle((taken, error) -> {
             if (error != null) {
                 LOG.atWarn()
                         .addKeyValue("to", Long.toHexString(message.to()))
@@ -108,17 +103,15 @@ public final class SnapshotSender {
             } else if (taken.at().index() < message.snapshot().index()) {
                 // This member is behind that index itself, because it is installing a snapshot.
                 taken.snapshot().close();
-                ended.complete(null);
                 failed.accept(message.to());
             } else {
-                send(message, taken, ended);
+                send(message, taken);
             }
             return null;
         });
     }
 
-    private void send(
-            Message.InstallSnapshot message, DatabaseSnapshots.Snapshot taken, CompletableFuture<Void> ended) {
+    private void send(Message.InstallSnapshot message, DatabaseSnapshots.Snapshot taken) {
         var snapshot = new Snapshot(taken.at().index(), taken.at().term(), taken.confState(), taken.legacyStore());
         LOG.atInfo()
                 .addKeyValue("snapshot-index", snapshot.index())
@@ -129,7 +122,7 @@ public final class SnapshotSender {
                 .get()
                 .sendSnapshot(
                         new Message.InstallSnapshot(message.to(), message.from(), message.term(), snapshot),
-                        new Source(taken.snapshot(), () -> ended.complete(null)));
+                        taken.snapshot());
     }
 
     /**
@@ -150,33 +143,5 @@ public final class SnapshotSender {
                 kept.remove(number);
             }
         });
-    }
-
-    private record Source(SnapshotContent content, Runnable closed) implements DatabaseSource {
-        @Override
-        public long sizeBytes() {
-            return content.sizeBytes();
-        }
-
-        @Override
-        public int read(ByteBuffer target) throws IOException {
-            try {
-                return content.read(target);
-            } catch (StorageException e) {
-                // The backend has reported any corruption. The transport ends the transfer.
-                throw new IOException(e.getMessage(), e);
-            }
-        }
-
-        @Override
-        public void rewind() {
-            content.rewind();
-        }
-
-        @Override
-        public void close() {
-            content.close();
-            closed.run();
-        }
     }
 }
