@@ -32,7 +32,6 @@ import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
@@ -705,7 +704,7 @@ final class Machine {
                 new BboltFormat(),
                 (disk, directory) -> hintBytes == 0 ? Hints.NONE : HintFiles.in(disk, directory, hintBytes),
                 metrics,
-                StorageEngines.of(bbolt, memory),
+                () -> List.of(bbolt, memory),
                 () -> null,
                 new PartList(List.of(
                         environment,

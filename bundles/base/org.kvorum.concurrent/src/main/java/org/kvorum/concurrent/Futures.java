@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Functions for futures and their failures. */
 public final class Futures {
@@ -28,6 +29,15 @@ public final class Futures {
             return;
         }
         result.complete(value);
+    }
+
+    /** Completes the future with the failure, or with the value if there is no failure. */
+    public static <T> void complete(CompletableFuture<T> result, @Nullable T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            result.complete(value);
+        } else {
+            result.completeExceptionally(failure);
+        }
     }
 
     /** Returns the failure without the {@link CompletionException}s and {@link ExecutionException}s around it. */

@@ -8,7 +8,6 @@ package org.kvorum.raft;
 final class Timers {
     private final RaftConfig config;
     private int electionElapsed;
-
     private int electionTimeout;
 
     Timers(RaftConfig config) {
@@ -19,7 +18,6 @@ final class Timers {
     /** Restarts the election timer, with a new random election timeout. */
     void restart() {
         electionElapsed = 0;
-
         electionTimeout = config.elections().electionTicks()
                 + config.random().nextInt(config.elections().electionTicks());
     }

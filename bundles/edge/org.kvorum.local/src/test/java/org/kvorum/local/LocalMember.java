@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
 import org.kvorum.cluster.BackendMembershipFactory;
@@ -65,7 +64,7 @@ final class LocalMember implements AutoCloseable {
                 new BboltFormat(),
                 HintFiles::in,
                 metrics,
-                StorageEngines.of(engine),
+                () -> List.of(engine),
                 () -> null,
                 new PartList(List.of(environment)));
         var broken = new CompletableFuture<Void>();

@@ -14,6 +14,7 @@ import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.mvcc.CompactionHashes.CompactionHash;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.WriteBatch;
@@ -252,12 +253,6 @@ final class Compactor {
 
     private void complete(CompletableFuture<Void> removed, CompletableFuture<Void> written) {
         var unusedCommit = backend.commit();
-        var unused = written.whenComplete((done, failure) -> {
-            if (failure == null) {
-                removed.complete(null);
-            } else {
-                removed.completeExceptionally(failure);
-            }
-        });
+        var unused = written.whenComplete((done, failure) -> Futures.complete(removed, null, failure));
     }
 }

@@ -134,7 +134,7 @@ final class RevisionWriter {
         var key = state.keyBytes();
         attach(key, lease);
         unannouncedBytes += before == null ? 0 : before.length();
-        add(new KvEvent(false, key, main, state.create() == main, encoded.keyValue(), encoded.event()));
+        add(new KvEvent(false, key, main, state.create() == main, encoded.event()));
         return new WriteResult.Put(main, request.prevKv() ? before : null);
     }
 

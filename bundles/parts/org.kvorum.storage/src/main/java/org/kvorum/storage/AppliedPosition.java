@@ -9,8 +9,6 @@ import org.kvorum.spi.storage.WriteBatch;
 
 /** The last log entry whose effects are in the store, as etcd stores it in the bucket {@code meta}. */
 record AppliedPosition(long index, long term) {
-    static final AppliedPosition NOTHING = new AppliedPosition(0, 0);
-
     private static final Bytes INDEX = Bytes.utf8("consistent_index");
     private static final Bytes TERM = Bytes.utf8("term");
 

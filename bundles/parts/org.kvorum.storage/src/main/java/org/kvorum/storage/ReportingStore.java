@@ -4,6 +4,7 @@ package org.kvorum.storage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.BucketSize;
@@ -59,20 +60,12 @@ final class ReportingStore implements DatabaseStore {
 
     @Override
     public boolean reclaim() {
-        try {
-            return store.reclaim();
-        } catch (CorruptStoreException e) {
-            throw report.apply(e);
-        }
+        return reporting(store::reclaim);
     }
 
     @Override
     public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
-        try {
-            return store.scrub(bucket, from, bytesMax);
-        } catch (CorruptStoreException e) {
-            throw report.apply(e);
-        }
+        return reporting(() -> store.scrub(bucket, from, bytesMax));
     }
 
     @Override
@@ -103,6 +96,15 @@ final class ReportingStore implements DatabaseStore {
     @Override
     public void close() {
         store.close();
+    }
+
+    /** Only for rare calls, because it allocates a lambda. */
+    private <T> T reporting(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (CorruptStoreException e) {
+            throw report.apply(e);
+        }
     }
 
     private final class ReportingView implements DatabaseView {
@@ -150,11 +152,7 @@ final class ReportingStore implements DatabaseStore {
 
         @Override
         public Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
-            try {
-                return DatabaseView.export(view, buckets, changes).map(ReportingContent::new);
-            } catch (CorruptStoreException e) {
-                throw report.apply(e);
-            }
+            return reporting(() -> DatabaseView.export(view, buckets, changes).map(ReportingContent::new));
         }
 
         @Override
@@ -177,11 +175,7 @@ final class ReportingStore implements DatabaseStore {
 
         @Override
         public int read(ByteBuffer target) {
-            try {
-                return content.read(target);
-            } catch (CorruptStoreException e) {
-                throw report.apply(e);
-            }
+            return reporting(() -> content.read(target));
         }
 
         @Override

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.WriteBatch;
@@ -147,11 +148,7 @@ final class StoreMigration implements Backend.Migration {
         var done = new CompletableFuture<Void>();
         loop.execute(() -> {
             var failed = cutOverNow(point);
-            if (failed == null) {
-                done.complete(null);
-            } else {
-                done.completeExceptionally(failed);
-            }
+            Futures.complete(done, null, failed);
         });
         var unused = copied.whenComplete((nothing, failure) -> {
             if (failure != null) {

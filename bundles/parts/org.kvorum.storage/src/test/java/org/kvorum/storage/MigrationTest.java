@@ -140,7 +140,7 @@ final class MigrationTest {
             var migration = backend.migrateTo(target, true);
             int steps = 0;
             while (!migration.copied().isDone()) {
-                assertThat(AppliedPosition.read(target.view())).isEqualTo(AppliedPosition.NOTHING);
+                assertThat(AppliedPosition.read(target.view())).isEqualTo(new AppliedPosition(0, 0));
                 writeSomething(backend, random);
                 loop.letTimePass();
                 loop.runOne();

@@ -37,47 +37,39 @@ final class GuardedHandler implements PeerHandler {
 
     @Override
     public void reportUnreachable(long id, SendFailure cause) {
-        guarded(() -> {
-            member.reportUnreachable(id, cause);
-            return true;
-        });
+        run(() -> member.reportUnreachable(id, cause));
     }
 
     @Override
     public void reportSnapshot(long id, boolean arrived) {
-        guarded(() -> {
-            member.reportSnapshot(id, arrived);
-            return true;
-        });
+        run(() -> member.reportSnapshot(id, arrived));
     }
 
     @Override
     public void disconnected(long id) {
-        guarded(() -> {
-            member.disconnected(id);
-            return true;
-        });
+        run(() -> member.disconnected(id));
     }
 
     @Override
     public void called(PeerCall call) {
-        guarded(() -> {
-            member.called(call);
-            return true;
-        });
+        run(() -> member.called(call));
     }
 
     @Override
     public void removed() {
-        guarded(() -> {
-            member.removed();
-            return true;
-        });
+        run(() -> member.removed());
     }
 
     @Override
     public void failed(Throwable broken) {
         member.failed(broken);
+    }
+
+    private void run(Runnable call) {
+        guarded(() -> {
+            call.run();
+            return true;
+        });
     }
 
     private boolean guarded(Supplier<Boolean> call) {

@@ -15,7 +15,6 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
-import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchOptions;
@@ -90,17 +89,6 @@ final class LoopWatchHub implements WatchHub {
         this.matching = new EventMatcher(store, limits.roundBytesMax());
         this.feed = new ChangeFeed(limits, processed, () -> 0 < streamCount.get(), () -> run(this::drain));
         this.catchUp = new CatchUp(this, store, recent, weights, matching);
-    }
-
-    static LoopWatchHub open(
-            KvStore store, WatchOptions options, RandomGenerator random, EventLoop loop, HubLimits limits) {
-        return open(
-                store,
-                options,
-                random,
-                loop,
-                limits,
-                Metrics.none().counter("", "").with());
     }
 
     static LoopWatchHub open(

@@ -21,6 +21,7 @@ import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.storage.BackendOptions;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchOptions;
@@ -221,7 +222,8 @@ final class LargeRevisionsTest {
                     new WatchOptions(Duration.ofHours(1), FRAGMENT_BYTES, (caller, keys) -> ""),
                     random,
                     loop,
-                    HubLimits.of(MEMORY_BYTES));
+                    HubLimits.of(MEMORY_BYTES),
+                    Metrics.none().counter("", "").with());
         }
 
         int run() {

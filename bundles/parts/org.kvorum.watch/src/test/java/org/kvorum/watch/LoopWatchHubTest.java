@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchAccess;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
@@ -27,7 +28,12 @@ final class LoopWatchHubTest {
     private final FakeStore store = new FakeStore();
     private final ManualLoop loop = new ManualLoop();
     private final WatchHub hub = LoopWatchHub.open(
-            store, new WatchOptions(INTERVAL, 300, (caller, keys) -> ""), new Random(7), loop, HubLimits.of(24 << 20));
+            store,
+            new WatchOptions(INTERVAL, 300, (caller, keys) -> ""),
+            new Random(7),
+            loop,
+            HubLimits.of(24 << 20),
+            Metrics.none().counter("", "").with());
     private final RecordingSink sink = new RecordingSink();
     private final WatchStream stream = hub.open(sink);
 
@@ -87,7 +93,13 @@ final class LoopWatchHubTest {
     void aWatcherDoesNotKeepItsRequestInMemory() {
         var checked = new ArrayList<KeyRange>();
         WatchAccess access = (caller, keys) -> checked.add(keys) ? "" : "never";
-        LoopWatchHub.open(store, new WatchOptions(INTERVAL, 300, access), new Random(7), loop, HubLimits.of(1 << 20))
+        LoopWatchHub.open(
+                        store,
+                        new WatchOptions(INTERVAL, 300, access),
+                        new Random(7),
+                        loop,
+                        HubLimits.of(1 << 20),
+                        Metrics.none().counter("", "").with())
                 .open(sink)
                 .create(WatchCreate.of(KeyRange.single(Bytes.wrap(new byte[1 << 20], 5, 3)), 0, Caller.process()));
         come();
@@ -139,7 +151,12 @@ final class LoopWatchHubTest {
     @Test
     void deliveriesShareARevisionUntilTheirWatchersAreCanceled() {
         var small = LoopWatchHub.open(
-                store, new WatchOptions(INTERVAL, 300, (caller, keys) -> ""), new Random(7), loop, HubLimits.of(100));
+                store,
+                new WatchOptions(INTERVAL, 300, (caller, keys) -> ""),
+                new Random(7),
+                loop,
+                HubLimits.of(100),
+                Metrics.none().counter("", "").with());
         var slow = small.open(sink);
         store.revisionEventsMax = 1;
         sink.ready = false;
@@ -187,7 +204,12 @@ final class LoopWatchHubTest {
             return keys.equals(key("lost")) && 5 < authRevision.get() ? "denied" : "";
         };
         var guarded = LoopWatchHub.open(
-                        store, new WatchOptions(INTERVAL, 300, access), new Random(7), loop, HubLimits.of(24 << 20))
+                        store,
+                        new WatchOptions(INTERVAL, 300, access),
+                        new Random(7),
+                        loop,
+                        HubLimits.of(24 << 20),
+                        Metrics.none().counter("", "").with())
                 .open(sink);
         guarded.create(WatchCreate.of(key("kept"), 0, Caller.user("alice", 5, "")));
         guarded.create(WatchCreate.of(key("lost"), 0, Caller.user("alice", 5, "")));

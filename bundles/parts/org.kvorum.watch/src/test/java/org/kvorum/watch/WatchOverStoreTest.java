@@ -16,6 +16,7 @@ import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.storage.BackendOptions;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchOptions;
@@ -55,7 +56,8 @@ final class WatchOverStoreTest {
                     new WatchOptions(Duration.ofMinutes(10), 1 << 20, (caller, keys) -> ""),
                     new Random(3),
                     loop,
-                    new HubLimits(200, 1 << 20, 50, 1 << 20, 1 << 20));
+                    new HubLimits(200, 1 << 20, 50, 1 << 20, 1 << 20),
+                    Metrics.none().counter("", "").with());
             var clients = new ArrayList<Client>();
             for (int i = 0; i < STREAMS; i++) {
                 clients.add(new Client(hub, i));

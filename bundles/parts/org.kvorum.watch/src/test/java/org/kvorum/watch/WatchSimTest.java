@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.kv.KvEvent;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchOptions;
@@ -63,7 +64,8 @@ final class WatchSimTest {
                     new WatchOptions(Duration.ofMillis(100), 600, (caller, keys) -> ""),
                     new Random(seed),
                     loop,
-                    limits);
+                    limits,
+                    Metrics.none().counter("", "").with());
             for (int i = 0; i < 4; i++) {
                 clients.add(new Client());
             }

@@ -128,6 +128,8 @@ class DecodersTest {
             "RevisionTimes",
             // Kvorum's own: LogDigestTest
             "LogDigest",
+            // reads only what the store has encoded: ModelTest
+            "KvEvent",
             // as parts of other messages, or by tests of their own in this class
             "AuthCommand",
             "Compare",

@@ -2,6 +2,7 @@
 package org.kvorum.api.kv;
 
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 
 /**
@@ -11,16 +12,19 @@ import org.kvorum.bytes.wire.WireWriter;
  * @param key the key
  * @param modRevision the revision that changed it
  * @param created whether the put created the key; then there is no previous pair
- * @param keyValue the encoded pair; for a delete it holds only key and mod revision
  * @param encoded the encoded event
  */
-public record KvEvent(boolean delete, Bytes key, long modRevision, boolean created, Bytes keyValue, Bytes encoded) {
+public record KvEvent(boolean delete, Bytes key, long modRevision, boolean created, Bytes encoded) {
     /** Returns the event of a put. */
     public static KvEvent put(Bytes key, long modRevision, boolean created, Bytes keyValue) {
         var encoded =
                 new WireWriter(keyValue.length() + 8).bytesPresent(2, keyValue).toBytes();
-        var shared = encoded.slice(encoded.length() - keyValue.length(), encoded.length());
-        return new KvEvent(false, key, modRevision, created, shared, encoded);
+        return new KvEvent(false, key, modRevision, created, encoded);
+    }
+
+    /** Returns the encoded pair; for a delete it holds only key and mod revision. */
+    public Bytes keyValue() {
+        return WireReader.findBytes(2, encoded);
     }
 
     /** Estimates the memory that the event keeps alive. */
@@ -38,13 +42,6 @@ public record KvEvent(boolean delete, Bytes key, long modRevision, boolean creat
                 .varintPresent(1, 1)
                 .bytesPresent(2, keyValue)
                 .toBytes();
-        // The pair shares the memory of the event, because one request may delete very many keys.
-        return new KvEvent(
-                true,
-                key,
-                modRevision,
-                false,
-                encoded.slice(encoded.length() - keyValue.length(), encoded.length()),
-                encoded);
+        return new KvEvent(true, key, modRevision, false, encoded);
     }
 }

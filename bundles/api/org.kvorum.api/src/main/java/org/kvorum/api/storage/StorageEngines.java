@@ -3,7 +3,6 @@ package org.kvorum.api.storage;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.kvorum.spi.storage.StorageEngine;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -22,11 +21,5 @@ public interface StorageEngines {
     /** Returns the names of the engines there are now, sorted. */
     default List<String> names() {
         return all().stream().map(StorageEngine::name).distinct().sorted().toList();
-    }
-
-    /** Returns a fixed set of engines. */
-    static StorageEngines of(StorageEngine... engines) {
-        var all = Stream.of(engines).toList();
-        return () -> all;
     }
 }

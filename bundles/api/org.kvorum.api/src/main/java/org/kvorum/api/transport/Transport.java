@@ -62,8 +62,8 @@ public interface Transport extends AutoCloseable {
     void send(List<Message> messages);
 
     /**
-     * Sends a snapshot followed by the database. Closes the source, then reports the outcome to
-     * {@link PeerHandler#reportSnapshot}, exactly once.
+     * Sends a snapshot followed by the database. Closes the database, then reports the outcome to
+     * {@link PeerHandler#reportSnapshot}, exactly once. It reads and closes the database on a loop that may block.
      */
     void sendSnapshot(Message.InstallSnapshot message, SnapshotContent database);
 

@@ -203,37 +203,24 @@ public final class HttpPeerClient implements PeerClient {
             stamp.accept(get.headers());
             return get;
         };
-        return ask(urls, timeout, request, reply -> {
-            if (reply.status() == 404) {
-                return Inspection.ETCD;
-            }
-            expectOk(reply);
-            return Inspection.decodeFromPeer(reply.body());
-        });
+        return ask(urls, timeout, request, reply -> body(reply)
+                .map(Inspection::decodeFromPeer)
+                .orElse(Inspection.ETCD));
     }
 
     @Override
     public CompletionStage<Optional<MemberHealth>> probe(
             String url, MemberHealth sender, int paddingBytes, Duration timeout) {
         var path = HEALTH_PATH + (paddingBytes == 0 ? HttpRequests.SMALL : "");
-        return ask(List.of(url), timeout, () -> post(path, sender.encode(paddingBytes)), reply -> {
-            if (reply.status() == 404) {
-                return Optional.empty();
-            }
-            expectOk(reply);
-            return Optional.of(MemberHealth.decode(reply.body()));
-        });
+        return ask(List.of(url), timeout, () -> post(path, sender.encode(paddingBytes)), reply -> body(reply)
+                .map(MemberHealth::decode));
     }
 
     @Override
     public CompletionStage<LogDigest> logDigest(List<String> urls, Duration timeout) {
-        return ask(urls, timeout, () -> get(LOG_PATH), reply -> {
-            if (reply.status() == 404) {
-                return LogDigest.NONE;
-            }
-            expectOk(reply);
-            return LogDigest.decode(reply.body());
-        });
+        return ask(urls, timeout, () -> get(LOG_PATH), reply -> body(reply)
+                .map(LogDigest::decode)
+                .orElse(LogDigest.NONE));
     }
 
     @Override
@@ -265,13 +252,16 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     private CompletionStage<Optional<Bytes>> bodyAt(List<String> urls, Duration timeout, String path) {
-        return ask(urls, timeout, () -> request(HttpMethod.POST, path, Bytes.EMPTY), reply -> {
-            if (reply.status() == 404) {
-                return Optional.empty();
-            }
-            expectOk(reply);
-            return Optional.of(reply.body());
-        });
+        return ask(urls, timeout, () -> request(HttpMethod.POST, path, Bytes.EMPTY), HttpPeerClient::body);
+    }
+
+    /** Returns the body of a successful response; empty if the peer does not know the path. */
+    private static Optional<Bytes> body(HttpReply reply) {
+        if (reply.status() == 404) {
+            return Optional.empty();
+        }
+        expectOk(reply);
+        return Optional.of(reply.body());
     }
 
     /** Sends a request whose response has no content. */

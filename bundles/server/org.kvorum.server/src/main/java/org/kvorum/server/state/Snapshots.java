@@ -9,6 +9,7 @@ import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.log.LogWriter;
@@ -184,17 +185,9 @@ public final class Snapshots {
         var next = wanted;
         wanted = null;
         if (next != null) {
-            var unused = take().whenComplete((done, failed) -> complete(next, failed));
+            var unused = take().whenComplete((done, failed) -> Futures.complete(next, null, failed));
         }
-        complete(taken, error);
-    }
-
-    private static void complete(CompletableFuture<Void> future, @Nullable Throwable error) {
-        if (error == null) {
-            future.complete(null);
-        } else {
-            future.completeExceptionally(error);
-        }
+        Futures.complete(taken, null, error);
     }
 
     /** Called after the leader's snapshot has replaced the state. Apply loop only. */

@@ -6,13 +6,12 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.server.apply.AlarmGuard;
 import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.CommandExecution;
 import org.kvorum.server.apply.CommandExecutor;
-import org.kvorum.server.apply.CorruptGuard;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.apply.QuotaGuard;
-import org.kvorum.server.apply.SpaceGuard;
 import org.kvorum.server.auth.AuthGuard;
 import org.kvorum.server.auth.PermissionChecker;
 
@@ -29,6 +28,6 @@ public record StateMachine(
             PermissionChecker permissions, Quota quota, Runnable overflow, Runnable accessChanged) {
         var execution = new CommandExecution(store, lessor, alarms, membership, auth, accessChanged);
         var permitted = new AuthGuard(permissions, new QuotaGuard(quota, overflow, execution));
-        return new CorruptGuard(alarms, new SpaceGuard(alarms, permitted));
+        return new AlarmGuard(alarms, permitted);
     }
 }

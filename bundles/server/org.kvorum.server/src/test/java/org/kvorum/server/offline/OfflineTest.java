@@ -17,7 +17,6 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.storage.DatabaseEngine;
-import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalFactory;
@@ -69,7 +68,7 @@ class OfflineTest {
     void createDatabase() throws IOException {
         environment = new Simulation(1).newEnvironment("m");
         var engine = new BboltEngine();
-        parts = MemberParts.of(RealParts.factories(), engine, StorageEngines.of(engine), Metrics.none(), () -> null)
+        parts = MemberParts.of(RealParts.factories(), engine, () -> List.of(engine), Metrics.none(), () -> null)
                 .with(environment);
         offline = new Offline(parts);
         DatabaseEngine.on(engine, environment.disk())

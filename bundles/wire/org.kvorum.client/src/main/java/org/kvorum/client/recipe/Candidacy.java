@@ -14,6 +14,7 @@ import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.ClientRuntime;
+import org.kvorum.concurrent.Futures;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -175,13 +176,7 @@ public final class Candidacy implements AutoCloseable {
         var released = last.isCompletedExceptionally()
                 ? CompletableFuture.<Void>completedFuture(null)
                 : last.join().release();
-        var unused = released.whenComplete((done, failure) -> {
-            if (failure == null) {
-                resigned.complete(null);
-            } else {
-                resigned.completeExceptionally(failure);
-            }
-        });
+        var unused = released.whenComplete((done, failure) -> Futures.complete(resigned, null, failure));
     }
 
     /** As {@link #release()}, without waiting for it. */

@@ -201,13 +201,7 @@ public final class ClientFuture<T> extends CompletableFuture<T> {
     @Override
     public CompletableFuture<T> copy() {
         var copy = new CompletableFuture<T>();
-        var unused = whenComplete((value, failure) -> {
-            if (failure == null) {
-                copy.complete(value);
-            } else {
-                copy.completeExceptionally(failure);
-            }
-        });
+        var unused = whenComplete((value, failure) -> Futures.complete(copy, value, failure));
         return copy;
     }
 

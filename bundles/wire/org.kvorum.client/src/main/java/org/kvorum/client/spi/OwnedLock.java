@@ -12,6 +12,7 @@ import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.ClientFuture;
+import org.kvorum.concurrent.Futures;
 
 /** A held lock. It is lost with its lease, or when another client deletes its key. */
 final class OwnedLock implements HeldLock, WatchListener {
@@ -90,13 +91,7 @@ final class OwnedLock implements HeldLock, WatchListener {
         boolean isLost = over.join();
         var released = contenders.release(contender.key(), isLost && !ownsLease ? contender : null);
         var unused = (ownsLease ? lease.revoke() : isLost ? released : contenders.delete(contender))
-                .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        freed.complete(null);
-                    } else {
-                        freed.completeExceptionally(failure);
-                    }
-                });
+                .whenComplete((done, failure) -> Futures.complete(freed, null, failure));
     }
 
     @Override

@@ -33,11 +33,10 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.regex.Pattern;
 import org.kvorum.sockets.RequestDecoder;
+import org.kvorum.text.Digests;
 
 /**
  * Serves a streamed response over a WebSocket. Converts received frames to the body of a POST request, and each message
@@ -99,12 +98,8 @@ final class WebSocketBridge extends ChannelDuplexHandler {
     }
 
     private static String acceptKey(String key) {
-        try {
-            var hash = MessageDigest.getInstance("SHA-1").digest((key + GUID).getBytes(StandardCharsets.US_ASCII));
-            return Base64.getEncoder().encodeToString(hash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-1", e);
-        }
+        var hash = Digests.sha1().digest((key + GUID).getBytes(StandardCharsets.US_ASCII));
+        return Base64.getEncoder().encodeToString(hash);
     }
 
     /** Counts the memory for a frame that has not arrived completely. */

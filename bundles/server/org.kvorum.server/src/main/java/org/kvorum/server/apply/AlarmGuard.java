@@ -13,13 +13,19 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.raft.Outcome;
 
-/** Rejects changes of keys and leases while the corrupt alarm of any member is active. */
-public record CorruptGuard(Alarms alarms, CommandExecutor next) implements CommandExecutor {
+/**
+ * Rejects changes of keys and leases while the corrupt alarm of any member is active, and commands that add data while
+ * a space alarm is.
+ */
+public record AlarmGuard(Alarms alarms, CommandExecutor next) implements CommandExecutor {
     @Override
     public Outcome execute(Envelope request, long index, boolean wanted) {
         var command = request.command();
-        return alarms.isActive(AlarmRequest.CORRUPT) && changesData(command)
-                ? new Outcome.Refused(ErrorCode.CORRUPT)
+        if (alarms.isActive(AlarmRequest.CORRUPT) && changesData(command)) {
+            return new Outcome.Refused(ErrorCode.CORRUPT);
+        }
+        return alarms.isActive(AlarmRequest.NOSPACE) && 0 < Quota.cost(command)
+                ? new Outcome.Refused(ErrorCode.NO_SPACE)
                 : next.execute(request, index, wanted);
     }
 
