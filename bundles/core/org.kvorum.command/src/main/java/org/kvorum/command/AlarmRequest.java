@@ -38,6 +38,16 @@ public record AlarmRequest(int action, long memberId, int alarm) implements Comm
         return new AlarmRequest((int) findNumber(1, message), findNumber(2, message), (int) findNumber(3, message));
     }
 
+    /** Returns the name of the alarm in protobuf; for an unknown one, its number. */
+    public String alarmName() {
+        return switch (alarm) {
+            case NONE -> "NONE";
+            case NOSPACE -> "NOSPACE";
+            case CORRUPT -> "CORRUPT";
+            default -> Integer.toString(alarm);
+        };
+    }
+
     @Override
     public int field() {
         return 10;

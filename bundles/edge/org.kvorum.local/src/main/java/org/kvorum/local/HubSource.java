@@ -52,11 +52,6 @@ public final class HubSource implements WatchSource {
             }
 
             @Override
-            public void halfClosed() {
-                // The responses continue.
-            }
-
-            @Override
             public void cancelled() {
                 stream.close();
             }

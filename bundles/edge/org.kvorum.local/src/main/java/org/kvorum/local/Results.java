@@ -62,14 +62,10 @@ final class Results {
 
     static GetResult get(RangeResult result) {
         if (result instanceof RangeResult.Rows rows) {
-            return get(rows);
+            return new GetResult(rows.revision(), entries(rows.kvs()), rows.more(), rows.count());
         }
         throw new KvorumException(
                 result instanceof RangeResult.Compacted ? ErrorCode.COMPACTED : ErrorCode.FUTURE_REVISION);
-    }
-
-    private static GetResult get(RangeResult.Rows rows) {
-        return new GetResult(rows.revision(), entries(rows.kvs()), rows.more(), rows.count());
     }
 
     /** Returns the result of a proposed write. */
@@ -78,26 +74,17 @@ final class Results {
     }
 
     static PutResult put(WriteResult result) {
-        return put((WriteResult.Put) accepted(result));
-    }
-
-    private static PutResult put(WriteResult.Put done) {
+        var done = (WriteResult.Put) accepted(result);
         return new PutResult(done.revision(), Messages.optionalEntry(done.prevKv()));
     }
 
     static DeleteResult delete(WriteResult result) {
-        return delete((WriteResult.Deleted) accepted(result));
-    }
-
-    private static DeleteResult delete(WriteResult.Deleted done) {
+        var done = (WriteResult.Deleted) accepted(result);
         return new DeleteResult(done.revision(), done.deleted(), entries(done.prevKvs()));
     }
 
     static TxnResult txn(WriteResult result) {
-        return txn((WriteResult.Txn) accepted(result));
-    }
-
-    private static TxnResult txn(WriteResult.Txn done) {
+        var done = (WriteResult.Txn) accepted(result);
         var results = done.responses().stream().map(Results::op).toList();
         return new TxnResult(done.revision(), done.succeeded(), results);
     }

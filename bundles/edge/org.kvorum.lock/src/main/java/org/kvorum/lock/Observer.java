@@ -7,6 +7,7 @@ import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.bytes.wire.WireFormatException;
@@ -52,14 +53,9 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
                 poll();
             } catch (WireFormatException e) {
                 ended = true;
-                responses.fail(RpcFailures.malformed(e));
+                responses.fail(RpcException.of(e));
             }
         });
-    }
-
-    @Override
-    public void halfClosed() {
-        // The client has sent its only request. The responses continue.
     }
 
     @Override

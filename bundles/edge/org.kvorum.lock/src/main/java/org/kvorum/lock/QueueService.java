@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcContext;
@@ -34,7 +35,7 @@ abstract class QueueService implements RpcService {
             try {
                 result = handler.apply(request, client(context));
             } catch (WireFormatException e) {
-                throw RpcFailures.malformed(e);
+                throw RpcException.of(e);
             }
             var unused = result.whenComplete((response, failure) -> {
                 if (failure == null) {

@@ -6,7 +6,6 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.concurrent.Futures;
 
@@ -24,10 +23,6 @@ final class RpcFailures {
 
     static RpcException canceled() {
         return new RpcException(StatusCode.CANCELED, "context canceled");
-    }
-
-    static RpcException malformed(WireFormatException cause) {
-        return new RpcException(StatusCode.INTERNAL, "grpc: error unmarshalling request: " + cause.getMessage());
     }
 
     static RpcException of(Throwable wrapped) {

@@ -75,7 +75,8 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<KvorumMem
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "unmount")
     void mount(ServiceReference<RpcService> reference, RpcService service) {
-        addSource(reference, new ServiceSource.Service(service, reference.getProperty(KvorumMember.NAME)));
+        var only = reference.getProperty(KvorumMember.NAME);
+        addSource(reference, new ServiceSource(service, only, (member, unused) -> List.of(service)));
     }
 
     void unmount(ServiceReference<RpcService> reference) {
@@ -84,7 +85,7 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<KvorumMem
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "dropFactory")
     void addFactory(ServiceReference<RpcServiceFactory> reference, RpcServiceFactory factory) {
-        addSource(reference, new ServiceSource.Factory(factory));
+        addSource(reference, new ServiceSource(factory, null, factory));
     }
 
     void dropFactory(ServiceReference<RpcServiceFactory> reference) {

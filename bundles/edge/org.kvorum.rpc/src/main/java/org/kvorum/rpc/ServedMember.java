@@ -71,8 +71,11 @@ final class ServedMember implements AutoCloseable {
 
     /** Mounts the services that are for this member. Ignores a bundle that fails to create its services. */
     void mount(ServiceSource source) {
+        if (source.member() != null && !name.equals(source.member())) {
+            return;
+        }
         try {
-            var services = source.of(name, member, environment);
+            var services = source.factory().create(member, environment);
             mounted.put(source, services);
             services.forEach(mounts::mount);
         } catch (RuntimeException failure) {

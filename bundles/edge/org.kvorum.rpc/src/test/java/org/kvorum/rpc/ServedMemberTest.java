@@ -29,7 +29,7 @@ final class ServedMemberTest {
     @Test
     void ignoresAFactoryThatFails() {
         var asked = new AtomicInteger();
-        var broken = new ServiceSource.Factory((member, environment) -> {
+        var broken = new ServiceSource("broken", null, (member, environment) -> {
             asked.incrementAndGet();
             throw new IllegalStateException("not today");
         });

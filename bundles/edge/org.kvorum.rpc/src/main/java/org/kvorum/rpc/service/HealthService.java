@@ -113,9 +113,6 @@ public final class HealthService implements RpcService {
         }
 
         @Override
-        public void halfClosed() {}
-
-        @Override
         public void cancelled() {
             cancelled = true;
         }

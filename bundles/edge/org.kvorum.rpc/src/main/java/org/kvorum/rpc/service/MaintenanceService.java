@@ -132,7 +132,7 @@ public final class MaintenanceService extends MemberRpcService {
         for (var alarm : status.alarms()) {
             out.string(
                     StatusResponse.ERRORS_FIELD_NUMBER,
-                    "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarmName(alarm));
+                    "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.alarmName());
         }
         reply.send(out.varint(StatusResponse.DBSIZEINUSE_FIELD_NUMBER, status.dbSizeInUseBytes())
                 .bool(StatusResponse.ISLEARNER_FIELD_NUMBER, status.learner())
@@ -145,16 +145,6 @@ public final class MaintenanceService extends MemberRpcService {
                             .string(DowngradeInfo.TARGETVERSION_FIELD_NUMBER, target);
                 })
                 .toBytes());
-    }
-
-    /** Returns the name of an alarm as in protobuf's text format. */
-    private static String alarmName(AlarmRequest alarm) {
-        return switch (alarm.alarm()) {
-            case 0 -> "NONE";
-            case 1 -> "NOSPACE";
-            case 2 -> "CORRUPT";
-            default -> Integer.toString(alarm.alarm());
-        };
     }
 
     private void defragment(RpcContext context, Bytes message, UnaryReply reply) {

@@ -102,9 +102,6 @@ final class RangeStream implements RequestStream {
     }
 
     @Override
-    public void halfClosed() {}
-
-    @Override
     public synchronized void cancelled() {
         cancelled = true;
         release();

@@ -88,9 +88,6 @@ final class SnapshotStream implements RequestStream {
     }
 
     @Override
-    public void halfClosed() {}
-
-    @Override
     public void cancelled() {
         synchronized (this) {
             over = true;

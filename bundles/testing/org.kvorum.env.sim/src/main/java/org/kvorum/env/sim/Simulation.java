@@ -117,11 +117,6 @@ public final class Simulation {
         current.stallUntil(time);
     }
 
-    /** Returns whether a loop is running, so that the caller is inside a task. */
-    public boolean inLoop() {
-        return current != null;
-    }
-
     /** Returns whether a loop of this name is running, on any machine. */
     public boolean inLoop(String name) {
         return current != null && current.ownName().equals(name);

@@ -10,8 +10,8 @@ public interface RequestStream {
     /** Receives a request. */
     void next(Bytes request);
 
-    /** Called when the client sends no more requests. */
-    void halfClosed();
+    /** Called when the client sends no more requests. By default, the responses continue. */
+    default void halfClosed() {}
 
     /** Called when the client has disconnected or cancelled the call: nothing can be sent any more. */
     void cancelled();
