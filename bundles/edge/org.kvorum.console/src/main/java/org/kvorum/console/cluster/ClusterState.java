@@ -77,12 +77,7 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
     }
 
     private static String name(AlarmRequest alarm, List<MemberInfo> members) {
-        var kind =
-                switch (alarm.alarm()) {
-                    case AlarmRequest.NOSPACE -> "NOSPACE";
-                    case AlarmRequest.CORRUPT -> "CORRUPT";
-                    default -> Integer.toString(alarm.alarm());
-                };
-        return "Alarm " + kind + (alarm.memberId() == 0 ? "" : " of " + MemberInfo.label(members, alarm.memberId()));
+        return "Alarm " + alarm.alarmName()
+                + (alarm.memberId() == 0 ? "" : " of " + MemberInfo.label(members, alarm.memberId()));
     }
 }

@@ -2,6 +2,7 @@
 package org.kvorum.console.cluster;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.text.Json;
@@ -29,17 +32,22 @@ public final class ClusterView implements AutoCloseable {
     /** An older round is not used. */
     private static final long USABLE_NANOS = Duration.ofSeconds(4).toNanos();
 
+    /** A page gets a response after this time, also without new data. So a page that has left is forgotten, too. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
     private final KvorumMember member;
     private final EventLoop loop;
     private final Ticker ticker;
-    /** The pages that wait, by the tag of the state that they know. */
-    private final LongPolls<String> waiting;
 
     // the following state is used on the loop only
+    private final List<Page> waiting = new ArrayList<>();
     private Json newest = new Json();
     private @Nullable Round round;
     private boolean ticking;
     private boolean asking;
+
+    /** A page that waits, with the tag of the state that it knows. */
+    private record Page(String seen, CompletableFuture<Json> response) {}
 
     /**
      * The responses of the members.
@@ -70,7 +78,6 @@ public final class ClusterView implements AutoCloseable {
         this.member = member;
         this.loop = loop;
         this.ticker = ticker;
-        this.waiting = new LongPolls<>(loop, seen -> newest);
     }
 
     /**
@@ -81,7 +88,9 @@ public final class ClusterView implements AutoCloseable {
     public CompletionStage<Json> next(String seen) {
         var response = new CompletableFuture<Json>();
         loop.execute(() -> {
-            waiting.add(seen, response);
+            var page = new Page(seen, response);
+            waiting.add(page);
+            loop.schedule(TIMEOUT, () -> respond(page));
             if (!ticking) {
                 ticking = true;
                 tick();
@@ -121,7 +130,13 @@ public final class ClusterView implements AutoCloseable {
         newest = state(responses);
         var tag = Integer.toHexString(newest.toString().hashCode());
         newest.put("tag", tag);
-        waiting.respond(seen -> !seen.equals(tag));
+        waiting.stream().filter(page -> !page.seen().equals(tag)).toList().forEach(this::respond);
+    }
+
+    private void respond(Page page) {
+        if (waiting.remove(page)) {
+            page.response().complete(newest);
+        }
     }
 
     private Json state(Round responses) {
@@ -180,6 +195,9 @@ public final class ClusterView implements AutoCloseable {
     /** Responds to all pages that still wait. */
     @Override
     public void close() {
-        waiting.close();
+        loop.execute(() -> {
+            waiting.forEach(page -> page.response().completeExceptionally(new RequestException(ErrorCode.STOPPED)));
+            waiting.clear();
+        });
     }
 }

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -33,7 +32,6 @@ import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.command.KeyAccess;
 import org.kvorum.command.RequestText;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.ConsoleServices;
 import org.kvorum.console.request.Query;
@@ -155,7 +153,7 @@ public final class UndoAction implements AutoCloseable {
                 Undo.requirePast(at.time(), environment.clock().instant());
             }
             var undo = new UndoPreview(calls, prefix, target, planBytesMax);
-            return report(undo.planned()).put("plan", plans.keep(prefix, undo, undo.heapBytes()));
+            return undo.planned().put("plan", plans.keep(prefix, undo, undo.heapBytes()));
         } catch (AdminException failure) {
             return refused(ConsoleException.sentence(failure.getMessage()));
         } catch (KvorumException error) {
@@ -165,11 +163,11 @@ public final class UndoAction implements AutoCloseable {
 
     private Json write(BlockingRpc calls, Bytes prefix, String token) {
         return plans.take(token, prefix)
-                .map(undo -> report(undo.write(calls)))
+                .map(undo -> undo.write(calls))
                 .orElseGet(() -> refused("The preview has expired, or was already applied. Create a new one."));
     }
 
-    private static String sentences(KvorumException error) {
+    static String sentences(KvorumException error) {
         if (error.code() == ErrorCode.FUTURE_REVISION) {
             return "This revision does not exist yet.";
         }
@@ -184,29 +182,6 @@ public final class UndoAction implements AutoCloseable {
 
     private static Json refused(String sentences) {
         return new Json().put("refused", sentences);
-    }
-
-    private static Json report(UndoPreview.Report report) {
-        var response = report.stopped()
-                .map(error ->
-                        refused("The undo was interrupted; a new preview shows what is left. " + sentences(error)))
-                .orElseGet(Json::new);
-        response.put("revision", report.revision());
-        response.put("source", report.fromBackup() ? "backup" : "history");
-        response.put("restored", report.counts().getOrDefault(UndoPreview.Action.RESTORE, 0L));
-        response.put("reverted", report.counts().getOrDefault(UndoPreview.Action.REVERT, 0L));
-        response.put("deleted", report.counts().getOrDefault(UndoPreview.Action.DELETE, 0L));
-        response.put("skipped", report.counts().getOrDefault(UndoPreview.Action.SKIP, 0L));
-        response.put(
-                "changes", report.changes().stream().map(UndoAction::change).toList());
-        return response.put("notes", report.notes());
-    }
-
-    private static Json change(UndoPreview.Change change) {
-        return new Json()
-                .put("key", Base64Text.encode(change.key()))
-                .put("action", change.action().name().toLowerCase(Locale.ROOT))
-                .putNonEmpty("reason", change.reason());
     }
 
     /** Stops all steps, and waits for their end. */

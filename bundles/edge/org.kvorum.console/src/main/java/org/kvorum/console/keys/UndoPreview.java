@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.admin.AdminException;
 import org.kvorum.admin.BlockingRpc;
@@ -13,13 +12,15 @@ import org.kvorum.admin.history.Difference;
 import org.kvorum.admin.history.HistoryReader;
 import org.kvorum.admin.history.Undo;
 import org.kvorum.admin.history.UndoStep;
+import org.kvorum.admin.history.UndoStep.Action;
 import org.kvorum.admin.history.UndoStep.Outcome;
-import org.kvorum.admin.history.UndoWriter;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.console.request.Base64Text;
 import org.kvorum.proto.mvccpb.KeyValue;
+import org.kvorum.text.Json;
 
 /**
  * The plan of an undo. It is in memory, so no compaction removes it. Methods block; they throw an
@@ -44,35 +45,19 @@ final class UndoPreview {
     private final boolean fromBackup;
     private long heapBytes;
 
-    /** What happens to a key: it is restored, gets its old value and lease, is deleted, or stays as it is. */
-    enum Action {
-        RESTORE,
-        REVERT,
-        DELETE,
-        SKIP
-    }
-
     /**
      * A key in a report.
      *
      * @param reason why it is skipped; otherwise empty
      */
-    record Change(Bytes key, Action action, String reason) {}
-
-    /**
-     * The changes that are planned, or that were made.
-     *
-     * @param revision the revision to which the keys go back
-     * @param changes the first keys; after the writes, those that were not written come first
-     * @param stopped the error that has ended the writes early
-     */
-    record Report(
-            long revision,
-            boolean fromBackup,
-            Map<Action, Long> counts,
-            List<Change> changes,
-            List<String> notes,
-            Optional<KvorumException> stopped) {}
+    record Change(Bytes key, Action action, String reason) {
+        Json json() {
+            return new Json()
+                    .put("key", Base64Text.encode(key))
+                    .put("action", action.words())
+                    .putNonEmpty("reason", reason);
+        }
+    }
 
     /** Counts changes, and keeps the first ones. */
     private static final class Tally {
@@ -142,19 +127,14 @@ final class UndoPreview {
     }
 
     private static Change change(UndoStep step, String reasonToSkip) {
-        var action =
-                switch (step.action()) {
-                    case RESTORE -> Action.RESTORE;
-                    case REVERT -> Action.REVERT;
-                    case DELETE -> Action.DELETE;
-                    case SKIP, CONFLICT -> Action.SKIP;
-                };
         return new Change(
-                Bytes.wrap(step.key().toByteArray()), reasonToSkip.isEmpty() ? action : Action.SKIP, reasonToSkip);
+                Bytes.wrap(step.key().toByteArray()),
+                reasonToSkip.isEmpty() ? step.action() : Action.SKIP,
+                reasonToSkip);
     }
 
-    Report planned() {
-        return report(planned, notes, Optional.empty());
+    Json planned() {
+        return report(new Json(), planned, notes);
     }
 
     /** Estimates the memory of the plan. */
@@ -163,39 +143,39 @@ final class UndoPreview {
     }
 
     /** Carries out the plan. Skips each key that was changed after the plan was made. */
-    Report write(BlockingRpc calls) {
+    Json write(BlockingRpc calls) {
         var left = new Tally();
         var done = new Tally();
         var writer = undo(history(calls, keys)).writer(REQUEST_BYTES_MAX, (step, outcome) -> {
             var tally = outcome == Outcome.DONE ? done : left;
             tally.add(change(step, outcome.reason()));
         });
-        var stopped = writeAll(writer);
+        var response = new Json();
+        try {
+            writes.forEach(writer::add);
+            writer.flush();
+        } catch (KvorumException error) {
+            response.put(
+                    "refused",
+                    "The undo was interrupted; a new preview shows what is left. " + UndoAction.sentences(error));
+        }
         left.addAll(skipped);
         left.addAll(done);
         var back = writer.revisionBefore().stream()
                 .mapToObj(before -> "To revert this, undo to revision " + before
                         + "; that also reverts later changes by other clients.");
-        return report(left, back.toList(), stopped);
+        return report(response, left, back.toList());
     }
 
-    private Optional<KvorumException> writeAll(UndoWriter writer) {
-        try {
-            writes.forEach(writer::add);
-            writer.flush();
-            return Optional.empty();
-        } catch (KvorumException refusal) {
-            return Optional.of(refusal);
-        }
-    }
-
-    private Report report(Tally tally, List<String> sentences, Optional<KvorumException> stopped) {
-        return new Report(
-                revision,
-                fromBackup,
-                Map.copyOf(tally.counts),
-                List.copyOf(tally.first),
-                List.copyOf(sentences),
-                stopped);
+    /** Adds the counts and the first keys. After the writes, the keys that were not written come first. */
+    private Json report(Json response, Tally tally, List<String> sentences) {
+        return response.put("revision", revision)
+                .put("source", fromBackup ? "backup" : "history")
+                .put("restored", tally.counts.getOrDefault(Action.RESTORE, 0L))
+                .put("reverted", tally.counts.getOrDefault(Action.REVERT, 0L))
+                .put("deleted", tally.counts.getOrDefault(Action.DELETE, 0L))
+                .put("skipped", tally.counts.getOrDefault(Action.SKIP, 0L))
+                .put("changes", tally.first.stream().map(Change::json).toList())
+                .put("notes", sentences);
     }
 }

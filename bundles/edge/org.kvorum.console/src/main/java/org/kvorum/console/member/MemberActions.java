@@ -3,10 +3,7 @@ package org.kvorum.console.member;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.MemberMaintenance;
-import org.kvorum.concurrent.Futures;
-import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.Query;
 import org.kvorum.text.Json;
 
@@ -21,15 +18,7 @@ public record MemberActions(MemberMaintenance maintenance) {
     }
 
     public CompletionStage<Json> switchEngine(Query query) {
-        return done(maintenance
-                .switchEngine(query.text("name"), query.caller())
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Futures.unwrap(failure) instanceof EngineSwitchException refused
-                                ? new ConsoleException(
-                                        ConsoleException.CONFLICT,
-                                        ConsoleException.sentence(String.valueOf(refused.getMessage())),
-                                        refused)
-                                : failure)));
+        return done(maintenance.switchEngine(query.text("name"), query.caller()));
     }
 
     private static CompletionStage<Json> done(CompletableFuture<Void> action) {

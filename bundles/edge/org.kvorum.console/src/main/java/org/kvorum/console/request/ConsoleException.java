@@ -5,6 +5,7 @@ import java.io.Serial;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.spi.web.WebResponse;
@@ -42,6 +43,9 @@ public final class ConsoleException extends RuntimeException {
         var cause = Futures.unwrap(failure);
         if (cause instanceof ConsoleException refusal) {
             return refusal;
+        }
+        if (cause instanceof EngineSwitchException) {
+            return new ConsoleException(CONFLICT, sentence(String.valueOf(cause.getMessage())), cause);
         }
         if (cause instanceof RequestException refused) {
             return new ConsoleException(status(refused.error()), sentences(refused), refused);

@@ -55,18 +55,12 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
                 .put("root", root)
                 .put("byCertificate", known && caller.token().isEmpty())
                 .put("certificate", Objects.requireNonNull(caller.call()).certificateName())
-                .put("pages", pages())
+                .put("pages", services.pages())
                 .put("member", self());
         if (known && !root) {
             session.put("permissions", permissions(roles.get()));
         }
         return session;
-    }
-
-    private List<?> pages() {
-        return services.pages().stream()
-                .map(page -> new Json().put("title", page.title()).put("path", page.path()))
-                .toList();
     }
 
     private Json self() {
