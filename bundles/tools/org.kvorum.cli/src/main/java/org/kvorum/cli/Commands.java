@@ -2,10 +2,11 @@
 package org.kvorum.cli;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.kvorum.admin.AdminException;
 import org.kvorum.admin.GoStatus;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.cli.command.BlockingClient;
@@ -13,7 +14,6 @@ import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.GlobalFlags;
 import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
@@ -22,7 +22,6 @@ import org.kvorum.cli.help.CommandTree;
 import org.kvorum.cli.help.CtlCommands;
 import org.kvorum.cli.help.Help;
 import org.kvorum.cli.text.BufferedOutput;
-import org.kvorum.text.Suggestions;
 
 /** All commands. Immutable and thread-safe: several command lines may run concurrently. */
 public final class Commands {
@@ -67,17 +66,20 @@ public final class Commands {
      * @return the exit code, the same as etcdctl's; errors have been printed
      */
     public int run(List<String> words, Execution execution) {
+        var errors = new BufferedOutput(execution.streams().errors());
+        return run(words, execution, text -> errors.text("Error: " + text).flush());
+    }
+
+    /** Like {@link #run(List, Execution)}, but passes on the lines of a failure instead of printing them. */
+    public int run(List<String> words, Execution execution, Consumer<String> failures) {
         CommandResolver route = CommandResolver.of(commands, words, global);
         try {
             return run(route, execution);
         } catch (CommandFailure failure) {
             if (!failure.text().isEmpty()) {
                 boolean usage = failure.code() == CommandFailure.BAD_ARGUMENTS;
-                new BufferedOutput(execution.streams().errors())
-                        .line("Error: " + failure.text()
-                                + (executable.isEmpty() ? "" : GoStatus.advice(failure.text())))
-                        .text(usage ? help.hint(route.path()) : "")
-                        .flush();
+                var advice = executable.isEmpty() ? "" : GoStatus.advice(failure.text());
+                failures.accept(failure.text() + advice + "\n" + (usage ? help.hint(route.path()) : ""));
             }
             return failure.code();
         }
@@ -107,6 +109,9 @@ public final class Commands {
             return subcommand.get().run(call);
         } catch (KvorumException refusal) {
             throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
+        } catch (AdminException e) {
+            throw new CommandFailure(
+                    e.isCanceled() ? CommandHandler.INTERRUPTED_BY_SIGNAL : CommandFailure.ERROR, e.getMessage());
         }
     }
 
@@ -123,16 +128,11 @@ public final class Commands {
     private ParsedWords read(CommandResolver route, List<Flag> flags) {
         try {
             return new WordReader(flags).read(route.rest());
-        } catch (FlagException wrong) {
+        } catch (CommandFailure wrong) {
             throw new CommandFailure(
                     CommandFailure.ERROR,
                     wrong.text() + "\n" + help.hint(route.path()).stripTrailing());
         }
-    }
-
-    /** Returns {@code ", did you mean X?"} with the names that are nearest to a word; empty if none is near. */
-    public static String suggestion(String word, Collection<String> names) {
-        return Suggestions.of(word, names, "");
     }
 
     /**

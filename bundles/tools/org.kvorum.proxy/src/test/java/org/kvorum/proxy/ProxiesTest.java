@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.Kind;
 import org.kvorum.cli.flags.WordReader;
 import org.kvorum.proxy.gateway.GatewayCommand;
@@ -24,7 +23,7 @@ final class ProxiesTest {
 
     /** In etcd, these are the flags of the type StringSlice. Any other flag keeps its last value. */
     @Test
-    void repeatedFlagsAddToTheSameListsAsInEtcd() throws FlagException {
+    void repeatedFlagsAddToTheSameListsAsInEtcd() {
         var proxy = GrpcProxyCommand.command().flags();
         assertThat(lists(GatewayCommand.command().flags())).containsExactly("endpoints");
         assertThat(lists(proxy)).containsExactlyInAnyOrder("endpoints", "listen-cipher-suites");

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.cli.Commands;
 import org.kvorum.config.FlagSyntax;
 import org.kvorum.config.MemberDefinitions;
 import org.kvorum.settings.Setting;
 import org.kvorum.support.FilterValue;
+import org.kvorum.text.Suggestions;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -102,9 +102,10 @@ final class ConfigCommand {
                 .filter(each -> each.flag().equals(flag))
                 .findFirst()
                 .orElseThrow(() -> new ShellException("no flag named " + flag
-                        + Commands.suggestion(
+                        + Suggestions.of(
                                 flag.replaceFirst("^-+", ""),
-                                all.stream().map(Setting::flag).toList())));
+                                all.stream().map(Setting::flag).toList(),
+                                "")));
     }
 
     private static void requireLive(String flag) {

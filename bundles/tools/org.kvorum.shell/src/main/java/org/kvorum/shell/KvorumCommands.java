@@ -17,7 +17,10 @@ import org.apache.felix.service.command.Process;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.cli.Connector;
+import org.kvorum.cli.Execution;
+import org.kvorum.cli.MemberHost;
 import org.kvorum.cli.StandardStreams;
+import org.kvorum.cli.Stop;
 import org.kvorum.spi.metrics.MetricsSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -90,7 +93,6 @@ public final class KvorumCommands {
     private final LocalMembers targets;
     private final ServiceComponentRuntime components;
     private final Environment environment;
-    private final KvorumctlRun kvorumctl;
     private final ConfigCommand config;
     private final ConcurrentMap<String, MetricsSource> registries = new ConcurrentHashMap<>();
 
@@ -109,7 +111,6 @@ public final class KvorumCommands {
         this.context = context;
         this.targets = targets;
         this.environment = environment;
-        this.kvorumctl = new KvorumctlRun(environment);
         this.config = new ConfigCommand(targets.settings(), admin);
     }
 
@@ -372,11 +373,12 @@ public final class KvorumCommands {
             var target = targets.find(wanted);
             return new MemberConnections(targets.settingsOf(target.name()), target.channel());
         };
-        var passwords = Optional.ofNullable((Passwords) session.get(PASSWORDS));
+        var passwords = session.get(PASSWORDS) instanceof Passwords own ? own : new Passwords(any -> Optional.empty());
         // without a value, put would take all later lines of the session
         var in = command.contains("put") && !isRedirected() ? InputStream.nullInputStream() : input(session);
-        kvorumctl.run(
-                all, connector, passwords, new StandardStreams(in, output(session), errors(session)), columns(session));
+        var streams = new StandardStreams(in, output(session), errors(session));
+        var host = new MemberHost(environment, passwords.reader(), columns(session));
+        KvorumctlRun.run(all, new Execution(connector, streams, host, new Stop()));
     }
 
     /** Returns the arguments as they were typed, also in a shell that has evaluated them, such as that of Karaf. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.cli.Commands;
+import org.kvorum.text.Suggestions;
 
 /** The help of the shell: the commands by topic, with one line for each. */
 final class ShellHelp {
@@ -187,7 +187,7 @@ final class ShellHelp {
 
     /** Returns the error for a word that is not a command. */
     static String unknown(String word) {
-        return "unknown command \"" + word + "\"" + Commands.suggestion(word, names())
+        return "unknown command \"" + word + "\"" + Suggestions.of(word, names(), "")
                 + "\nRun 'help' for all commands.";
     }
 

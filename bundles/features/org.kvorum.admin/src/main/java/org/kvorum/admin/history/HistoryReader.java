@@ -205,8 +205,6 @@ public final class HistoryReader {
             request.setRevision(at.revision());
         } else if (recoveryTarget instanceof RecoveryTarget.Time at) {
             request.setTimeMs(at.time().toEpochMilli());
-        } else if (recoveryTarget instanceof RecoveryTarget.Index at) {
-            request.setIndex(at.index());
         }
         try {
             var response = calls.call(BACKUP_TIMEOUT, ApiMethod.RANGE_BACKUP, BlockingRpc.encode(request.build()));

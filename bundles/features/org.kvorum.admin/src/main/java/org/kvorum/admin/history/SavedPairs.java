@@ -13,11 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.proto.mvccpb.KeyValue;
 
-/** Pairs in a temporary file. Only its user can read it, and on Unix it has no name while it has content. */
-final class SavedPairs implements Closeable {
+/** Pairs in a temporary file, safe from compaction. Only its user can read it, and on Unix it has no name. */
+public final class SavedPairs implements Closeable {
     private final FileChannel file;
 
     private SavedPairs(FileChannel file) {
@@ -43,6 +45,30 @@ final class SavedPairs implements Closeable {
                 throw e;
             }
         }
+    }
+
+    /** Saves two pairs for each difference; a side that is missing has only the key. The caller closes the result. */
+    public static SavedPairs ofDifferences(Stream<Difference> differences) throws IOException {
+        return of(differences
+                .flatMap(each -> Stream.of(saved(each, each.first()), saved(each, each.second())))
+                .iterator());
+    }
+
+    private static KeyValue saved(Difference difference, @Nullable KeyValue side) {
+        return side == null ? KeyValue.newBuilder().setKey(difference.key()).build() : side;
+    }
+
+    /** Reads what {@link #ofDifferences} has saved, in its order. */
+    public void forEachDifference(Consumer<Difference> action) throws IOException {
+        var sides = read();
+        while (sides.hasNext()) {
+            var first = sides.next();
+            action.accept(new Difference(first.getKey(), side(first), side(sides.next())));
+        }
+    }
+
+    private static @Nullable KeyValue side(KeyValue saved) {
+        return saved.getModRevision() == 0 ? null : saved;
     }
 
     /** Reads the pairs in their order. The iterator throws an {@link UncheckedIOException} if that fails. */

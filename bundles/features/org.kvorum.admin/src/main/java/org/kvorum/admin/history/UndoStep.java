@@ -2,6 +2,7 @@
 package org.kvorum.admin.history;
 
 import com.google.protobuf.ByteString;
+import java.util.Locale;
 import org.kvorum.proto.etcdserverpb.Compare;
 import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
 import org.kvorum.proto.etcdserverpb.PutRequest;
@@ -17,25 +18,19 @@ public record UndoStep(Action action, Difference difference, long lease) {
     /** The kinds of steps. */
     public enum Action {
         /** Writes a key that was deleted. */
-        RESTORE("restore"),
+        RESTORE,
         /** Writes the old value over the current one. */
-        REVERT("revert"),
+        REVERT,
         /** Deletes a key that was created later. */
-        DELETE("delete"),
+        DELETE,
         /** Leaves a key as it is, because its lease is gone. */
-        SKIP("skip"),
+        SKIP,
         /** Leaves a key as it is, because it was written after {@code --unchanged-since}. */
-        CONFLICT("conflict");
-
-        private final String words;
-
-        Action(String words) {
-            this.words = words;
-        }
+        CONFLICT;
 
         /** Returns the name of the action, for an operator. */
         public String words() {
-            return words;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -2,9 +2,6 @@
 package org.kvorum.cli.command;
 
 import java.util.List;
-import java.util.function.BiConsumer;
-import org.kvorum.admin.GoStatus;
-import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.flags.Flag;
@@ -31,22 +28,5 @@ public final class EndpointSelection {
             throw new CommandFailure(
                     failure.code(), "failed to fetch endpoints from etcd cluster member list: " + failure.text());
         }
-    }
-
-    /**
-     * Calls the action for each endpoint and prints each error. Returns the text of the last error; empty if there was
-     * none.
-     */
-    public static String forEach(Invocation call, String what, BiConsumer<BlockingClient, String> action) {
-        String failure = "";
-        for (String endpoint : of(call)) {
-            try {
-                action.accept(call.client(), endpoint);
-            } catch (KvorumException refusal) {
-                failure = GoStatus.told(refusal);
-                call.errors().print("Failed to get the " + what + " of endpoint " + endpoint + " (" + failure + ")");
-            }
-        }
-        return failure;
     }
 }

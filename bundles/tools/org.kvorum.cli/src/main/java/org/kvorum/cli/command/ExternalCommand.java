@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.ProcessRunner;
 
 /** Runs an external command, and reports failures with Go's error messages. */
 public final class ExternalCommand {
@@ -20,10 +19,10 @@ public final class ExternalCommand {
     }
 
     /** Runs an executable, and fails with its exit status unless that is 0. */
-    public static void run(ProcessRunner runner, List<String> words, Map<String, String> variables) {
+    public static void run(Invocation call, List<String> words, Map<String, String> variables) {
         int status;
         try {
-            status = runner.run(words, variables);
+            status = call.execution().host().processRunner().orElseThrow().run(words, variables);
         } catch (IOException failure) {
             throw new CommandFailure(CommandFailure.ERROR, String.valueOf(failure.getMessage()));
         } catch (InterruptedException interrupted) {
@@ -32,16 +31,6 @@ public final class ExternalCommand {
         }
         if (status != 0) {
             throw new CommandFailure(status, "exit status " + status);
-        }
-    }
-
-    /** Runs an executable, and returns the text of its failure; empty if it succeeds. */
-    public static String failure(ProcessRunner runner, List<String> words, Map<String, String> variables) {
-        try {
-            run(runner, words, variables);
-            return "";
-        } catch (CommandFailure failure) {
-            return failure.text();
         }
     }
 }

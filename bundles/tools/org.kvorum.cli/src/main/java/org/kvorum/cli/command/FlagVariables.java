@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.FlagValue;
 
 /** Applies the environment variables {@code ETCDCTL_*}, which may set each global flag. */
@@ -70,7 +69,7 @@ final class FlagVariables {
         try {
             all.put(flag.name(), FlagValue.read(flag, value));
             given.add(flag.name());
-        } catch (FlagException overlooked) {
+        } catch (CommandFailure overlooked) {
             given.remove(flag.name());
         }
     }

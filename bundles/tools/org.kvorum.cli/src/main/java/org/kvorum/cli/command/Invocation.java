@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,9 @@ public final class Invocation implements AutoCloseable {
         this.inherited = List.copyOf(inherited);
         this.output = new BufferedOutput(execution.streams().output());
         this.errors = new BufferedOutput(execution.streams().errors());
-        this.log = new ClientLog(errors, execution.host()::now, execution.host().isErrorTerminal());
+        // A shell shows no log lines, since they repeat what the other lines say.
+        var logged = isInShell() ? new BufferedOutput(OutputStream.nullOutputStream()) : errors;
+        this.log = new ClientLog(logged, execution.host()::now, execution.host().isErrorTerminal());
     }
 
     /** The connections, and the flags after environment variables were applied. */
@@ -207,7 +210,7 @@ public final class Invocation implements AutoCloseable {
 
     /** Sends a request without a timeout, and shows the text as its result. Returns the exit code 0. */
     public int confirm(ApiMethod method, Parser<? extends Message> parser, MessageLite request, String text) {
-        show(ConfirmationReply.of(askWithoutTimeout(method, parser, request), text));
+        show(new ConfirmationReply(askWithoutTimeout(method, parser, request), text));
         return 0;
     }
 

@@ -2,6 +2,7 @@
 package org.kvorum.cli.flags;
 
 import java.util.List;
+import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.text.GoQuote;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.GoInteger;
@@ -12,11 +13,11 @@ public final class FlagValue {
     private FlagValue() {}
 
     /** Returns the value: Boolean, String, Long, Duration or a list of String. */
-    public static Object read(Flag flag, String text) throws FlagException {
+    public static Object read(Flag flag, String text) {
         try {
             return read(flag.kind(), text);
         } catch (IllegalArgumentException invalid) {
-            throw new FlagException(
+            throw CommandFailure.badArguments(
                     "--" + flag.name() + " must be " + flag.kind().description() + ", not " + GoQuote.quote(text));
         }
     }

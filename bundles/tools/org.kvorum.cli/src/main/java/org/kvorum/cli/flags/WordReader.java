@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
 import org.kvorum.text.Suggestions;
 
@@ -27,7 +28,7 @@ public final class WordReader {
     }
 
     /** Parses words. Flags may stand anywhere before {@code --}. */
-    public ParsedWords read(List<String> words) throws FlagException {
+    public ParsedWords read(List<String> words) {
         var reading = new Reading(words);
         while (reading.next < words.size()) {
             String word = words.get(reading.next++);
@@ -63,33 +64,34 @@ public final class WordReader {
     }
 
     /** {@code --name}, {@code --name=value}, {@code --name value}. */
-    private void named(String word, Reading reading) throws FlagException {
+    private void named(String word, Reading reading) {
         int equals = word.indexOf('=');
         String name = equals < 0 ? word.substring(2) : word.substring(2, equals);
         if (name.isEmpty() || name.startsWith("-")) {
-            throw new FlagException("bad flag syntax: " + word);
+            throw CommandFailure.badArguments("bad flag syntax: " + word);
         }
         Flag flag = byName.get(name);
         if (flag == null) {
-            throw new FlagException("unknown flag: --" + name + Suggestions.of(name, byName.keySet(), "--"));
+            throw CommandFailure.badArguments("unknown flag: --" + name + Suggestions.of(name, byName.keySet(), "--"));
         }
         if (equals >= 0) {
             set(flag, word.substring(equals + 1), reading);
         } else if (flag.kind() == Kind.SWITCH) {
             set(flag, "true", reading);
         } else {
-            String value = reading.takeNext().orElseThrow(() -> new FlagException("flag needs an argument: --" + name));
+            String value = reading.takeNext()
+                    .orElseThrow(() -> CommandFailure.badArguments("flag needs an argument: --" + name));
             set(flag, value, reading);
         }
     }
 
     /** {@code -w value}, {@code -w=value}, {@code -wvalue}, and switches in a row. */
-    private void lettered(String word, Reading reading) throws FlagException {
+    private void lettered(String word, Reading reading) {
         for (int at = 1; at < word.length(); at++) {
             char letter = word.charAt(at);
             Flag flag = byLetter.get(letter);
             if (flag == null) {
-                throw new FlagException("unknown shorthand flag: '" + letter + "' in -" + word.substring(at));
+                throw CommandFailure.badArguments("unknown shorthand flag: '" + letter + "' in -" + word.substring(at));
             }
             String rest = word.substring(at + 1);
             if (rest.length() > 1 && rest.startsWith("=")) {
@@ -106,13 +108,14 @@ public final class WordReader {
             }
             String row = word.substring(at);
             String value = reading.takeNext()
-                    .orElseThrow(() -> new FlagException("flag needs an argument: '" + letter + "' in -" + row));
+                    .orElseThrow(
+                            () -> CommandFailure.badArguments("flag needs an argument: '" + letter + "' in -" + row));
             set(flag, value, reading);
             return;
         }
     }
 
-    private static void set(Flag flag, String text, Reading reading) throws FlagException {
+    private static void set(Flag flag, String text, Reading reading) {
         Object value = FlagValue.read(flag, text);
         Object before = reading.given.get(flag.name());
         if (value instanceof List<?> more && before instanceof List<?> some) {
@@ -123,7 +126,7 @@ public final class WordReader {
         reading.given.put(flag.name(), value);
     }
 
-    private Values values(Reading reading) throws FlagException {
+    private Values values(Reading reading) {
         Map<String, Object> values = new HashMap<>();
         Set<String> given = new HashSet<>(reading.given.keySet());
         for (Flag flag : byName.values()) {

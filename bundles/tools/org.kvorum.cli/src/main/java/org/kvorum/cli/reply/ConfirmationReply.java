@@ -8,14 +8,9 @@ import org.kvorum.proto.etcdserverpb.ResponseHeader;
  * A confirmation without further data.
  *
  * @param protobuf the message
- * @param hasFields whether the header can be printed as fields
  * @param text the line of the simple format
  */
-public record ConfirmationReply(Message protobuf, boolean hasFields, String text) implements Reply {
-    /** Returns a confirmation for all formats. */
-    public static ConfirmationReply of(Message message, String text) {
-        return new ConfirmationReply(message, true, text);
-    }
+public record ConfirmationReply(Message protobuf, String text) implements Reply {
 
     @Override
     public void simple(SimplePrinter simple) {
@@ -24,9 +19,6 @@ public record ConfirmationReply(Message protobuf, boolean hasFields, String text
 
     @Override
     public void fields(Fields fields) {
-        if (!hasFields) {
-            Reply.super.fields(fields);
-        }
         fields.header((ResponseHeader)
                 protobuf.getField(protobuf.getDescriptorForType().findFieldByName("header")));
     }

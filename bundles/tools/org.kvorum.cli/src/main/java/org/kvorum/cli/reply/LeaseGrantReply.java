@@ -3,6 +3,7 @@ package org.kvorum.cli.reply;
 
 import com.google.protobuf.Message;
 import java.util.Map;
+import org.kvorum.cli.text.GoJson;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.LeaseGrantResponse;
 import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
@@ -51,10 +52,8 @@ public record LeaseGrantReply(ResponseHeader header, long id, long ttl, String d
 
     @Override
     public Object json(boolean hex) {
-        Map<String, Object> json = HeaderJson.inline(header);
-        json.put("ID", id);
-        json.put("TTL", ttl);
-        json.putAll(more);
+        var json = GoJson.message(header).put("ID", id).put("TTL", ttl);
+        more.forEach(json::put);
         return json;
     }
 

@@ -3,6 +3,7 @@ package org.kvorum.cli.reply;
 
 import com.google.protobuf.Message;
 import java.util.Map;
+import org.kvorum.cli.text.GoJson;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.LeaseLeasesResponse;
 
@@ -21,13 +22,8 @@ public record LeasesReply(LeaseLeasesResponse response) implements Reply {
 
     @Override
     public Object json(boolean hex) {
-        Map<String, Object> json = HeaderJson.inline(response.getHeader());
-        json.put(
-                "leases",
-                response.getLeasesList().stream()
-                        .map(lease -> Map.of("id", lease.getID()))
-                        .toList());
-        return json;
+        var leases = response.getLeasesList().stream().map(lease -> Map.of("id", lease.getID()));
+        return GoJson.message(response.getHeader()).put("leases", leases.toList());
     }
 
     /** Prints only the header, like etcdctl. */

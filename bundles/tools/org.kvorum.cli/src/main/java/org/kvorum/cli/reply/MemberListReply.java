@@ -41,7 +41,6 @@ public record MemberListReply(MemberListResponse protobuf) implements Reply {
 
     @Override
     public Object json(boolean hex) {
-        return MembersReply.of(protobuf, protobuf.getHeader(), protobuf.getMembersList(), "")
-                .json(hex);
+        return new MembersReply(protobuf, "").json(hex);
     }
 }

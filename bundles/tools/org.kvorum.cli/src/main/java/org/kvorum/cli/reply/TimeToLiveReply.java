@@ -3,10 +3,9 @@ package org.kvorum.cli.reply;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import java.util.Map;
+import org.kvorum.cli.text.GoJson;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import org.kvorum.text.Json.Raw;
 
 /**
  * The remaining time of a lease.
@@ -52,12 +51,11 @@ public record TimeToLiveReply(LeaseTimeToLiveResponse response, boolean keys) im
 
     @Override
     public Object json(boolean hex) {
-        Map<String, Object> json = HeaderJson.inline(response.getHeader());
-        json.put("id", response.getID());
-        json.put("ttl", response.getTTL());
-        json.put("granted-ttl", response.getGrantedTTL());
-        json.put("keys", response.getKeysCount() == 0 ? new Raw("null") : response.getKeysList());
-        return json;
+        return GoJson.message(response.getHeader())
+                .put("id", response.getID())
+                .put("ttl", response.getTTL())
+                .put("granted-ttl", response.getGrantedTTL())
+                .put("keys", response.getKeysCount() == 0 ? null : GoJson.convert(response.getKeysList()));
     }
 
     /** Prints only the header, like etcdctl. */

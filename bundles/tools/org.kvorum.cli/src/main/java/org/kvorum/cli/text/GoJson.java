@@ -29,7 +29,8 @@ public final class GoJson {
         return responses.isEmpty() ? new Json.Raw("null") : objects.toList();
     }
 
-    private static Object convert(Object value) {
+    /** Returns a value for a {@link Json} object, which knows neither messages nor their byte strings. */
+    public static Object convert(Object value) {
         if (value instanceof Message message) {
             return message(message);
         } else if (value instanceof Map<?, ?> map) {
@@ -44,7 +45,8 @@ public final class GoJson {
         return value instanceof EnumValueDescriptor constant ? constant.getNumber() : value;
     }
 
-    private static Json message(Message message) {
+    /** Returns a new object with the fields of a message that are set. */
+    public static Json message(Message message) {
         var object = new Json();
         for (var field : message.getDescriptorForType().getFields()) {
             var oneof = field.getRealContainingOneof();

@@ -15,7 +15,6 @@ import org.kvorum.cli.Execution;
 import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Stop;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.GlobalFlags;
 import org.kvorum.cli.flags.WordReader;
 
@@ -73,7 +72,7 @@ public final class CommandRun {
                 flags -> new PlainConnections(flags.list("endpoints"), page), streams, new TestHost(terminal), stop);
         try {
             return new Invocation("kvorumctl", execution, new WordReader(all).read(words), words, global);
-        } catch (FlagException wrong) {
+        } catch (CommandFailure wrong) {
             throw new AssertionError(wrong);
         }
     }

@@ -14,12 +14,12 @@ class WordReaderTest {
             Flag.number("limit", 0, ""),
             Flag.of("endpoints", Kind.LIST, "a", "")));
 
-    private ParsedWords read(String... words) throws FlagException {
+    private ParsedWords read(String... words) {
         return reader.read(List.of(words));
     }
 
     @Test
-    void flagsMayStandAnywhereBeforeDoubleDash() throws FlagException {
+    void flagsMayStandAnywhereBeforeDoubleDash() {
         ParsedWords words = read("key", "--prefix", "--limit", "-5", "-pwjson", "--", "--limit=x");
         assertThat(words.arguments()).containsExactly("key", "--limit=x");
         assertThat(words.values().is("prefix")).isTrue();
@@ -28,7 +28,7 @@ class WordReaderTest {
     }
 
     @Test
-    void switchDoesNotTakeTheNextWord() throws FlagException {
+    void switchDoesNotTakeTheNextWord() {
         ParsedWords words = read("--prefix", "false");
         assertThat(words.values().is("prefix")).isTrue();
         assertThat(words.arguments()).containsExactly("false");
@@ -36,7 +36,7 @@ class WordReaderTest {
     }
 
     @Test
-    void repeatedListFlagAddsToTheList() throws FlagException {
+    void repeatedListFlagAddsToTheList() {
         assertThat(read("--endpoints=b,c", "--endpoints", "d").values().list("endpoints"))
                 .containsExactly("b", "c", "d");
     }

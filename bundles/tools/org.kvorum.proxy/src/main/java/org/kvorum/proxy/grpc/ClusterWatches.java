@@ -212,9 +212,6 @@ final class ClusterWatches {
             }
 
             @Override
-            public void halfClosed() {}
-
-            @Override
             public void cancelled() {
                 if (watches.remove(id) == null) {
                     return;

@@ -65,7 +65,7 @@ record ListenOptions(Values flags) {
      *
      * @throws IllegalArgumentException if a flag is not valid
      */
-    ProxyServer.Settings settings() {
+    Proxy.Server settings() {
         // Each of these flags alone is a mistake, which the server explains.
         boolean secure = flags.is("auto-tls")
                 || !(flags.text("cert-file")
@@ -96,7 +96,7 @@ record ListenOptions(Values flags) {
                 flags.duration("grpc-keepalive-min-time"),
                 flags.duration("grpc-keepalive-interval"),
                 flags.duration("grpc-keepalive-timeout"));
-        return new ProxyServer.Settings(
+        return new Proxy.Server(
                 MemberUrl.ofListener(
                         (secure ? "https://" : "http://") + Addresses.listening(flags.text("listen-addr"))),
                 flags.text("metrics-addr").isEmpty()

@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.Origin;
+import org.kvorum.api.rpc.RpcService;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.TelemetryFactory;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.Dialer;
@@ -17,7 +21,22 @@ import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.command.RequestBytes;
+import org.kvorum.http.Binding;
+import org.kvorum.http.EventLoops;
+import org.kvorum.http.HttpServer;
+import org.kvorum.http.ServerOptions;
+import org.kvorum.http.grpc.GrpcMethods;
+import org.kvorum.http.grpc.Interceptor;
+import org.kvorum.http.grpc.LargeMessageSender;
+import org.kvorum.http.grpc.MountedMethod;
+import org.kvorum.http.grpc.Mounts;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpRouter;
+import org.kvorum.http.web.Profiles;
 import org.kvorum.proxy.common.ClassPathServices;
+import org.kvorum.spi.web.WebPages;
+import org.kvorum.text.MemberUrl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +48,7 @@ final class Proxy implements AutoCloseable {
     /** Closes the open parts; the newest comes first. */
     private final Deque<Runnable> parts = new ConcurrentLinkedDeque<>();
 
-    private final ProxyServer server;
+    private final HttpServer server;
 
     /** The client URLs of the members at the last synchronization. */
     private volatile Set<String> synced = Set.of();
@@ -42,13 +61,20 @@ final class Proxy implements AutoCloseable {
     record Cluster(List<String> endpoints, Duration syncInterval, ConnectionOptions connections) {}
 
     /**
+     * The settings of the server.
+     *
+     * @param metricsUrls additional URLs for the pages
+     * @param profiles whether clients may read profiles of this process
+     */
+    record Server(MemberUrl url, List<MemberUrl> metricsUrls, ServerOptions options, boolean profiles) {}
+
+    /**
      * Starts a proxy. After an exception, everything is closed again.
      *
      * @throws IOException if a certificate for the cluster is not valid
      * @throws java.io.UncheckedIOException if it cannot listen on an address
      */
-    Proxy(Cluster cluster, ProxyServices.Settings keys, ProxyServer.Settings clients, Environment environment)
-            throws IOException {
+    Proxy(Cluster cluster, ProxyServices.Settings keys, Server clients, Environment environment) throws IOException {
         try {
             var telemetry = ClassPathServices.load(TelemetryFactory.class).create(environment);
             var loop = environment.newEventLoop("proxy", failure -> LOG.error("the proxy has failed", failure));
@@ -68,12 +94,47 @@ final class Proxy implements AutoCloseable {
             parts.push(services::close);
             var pages = new ProxyPages(services.health(), members, dialer, telemetry.exposition(), environment);
             parts.push(pages::close);
-            this.server = new ProxyServer(clients, services.all(), pages, environment, telemetry.metrics());
-            parts.push(server::close);
+            this.server = listen(clients, services.all(), pages, environment, telemetry.metrics());
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    /** Serves the services and the pages to clients. The cluster checks the calls, so all are accepted. */
+    private HttpServer listen(
+            Server settings, List<RpcService> services, WebPages pages, Environment environment, Metrics metrics) {
+        var loops = EventLoops.start(environment.processors());
+        parts.push(loops::close);
+        var largeResponses = new LargeMessageSender(0, settings.options().errors());
+        parts.push(largeResponses::close);
+        var profiling = settings.profiles() ? new Profiles(environment) : null;
+        if (profiling != null) {
+            parts.push(profiling::close);
+        }
+        var mounts = new Mounts(metrics, "etcd_network_");
+        services.forEach(mounts::mount);
+        var interceptor = new Interceptor() {
+            @Override
+            public long decodedBytes(MountedMethod method, Bytes request) {
+                return RequestBytes.of(method.fullName(), request);
+            }
+        };
+        var methods = new GrpcMethods(mounts, interceptor, largeResponses, environment.ticker());
+        HttpRouter router = exchange -> {
+            if (profiling == null || !Profiles.serves(exchange.path())) {
+                return HttpRouter.of(pages).open(exchange);
+            }
+            profiling.serve(exchange);
+            return HttpBody.IGNORED;
+        };
+        var bindings = List.of(
+                new Binding(List.of(settings.url()), methods, router, Origin.CLIENT),
+                new Binding(settings.metricsUrls(), null, router, Origin.OPERATION));
+        var listening = new HttpServer(bindings, settings.options(), environment, metrics, loops);
+        parts.push(listening::close);
+        parts.push(() -> methods.abortStreams(settings.options().errors().stopped()));
+        return listening;
     }
 
     private List<String> logIfChanged(List<String> endpoints) {
@@ -87,7 +148,7 @@ final class Proxy implements AutoCloseable {
 
     /** Returns the addresses for clients. */
     List<SocketAddress> addresses() {
-        return server.addresses();
+        return server.clientAddresses();
     }
 
     /** Ends the calls of all clients, and removes this proxy from the registry. Idempotent. */

@@ -6,15 +6,13 @@ import com.google.gson.JsonParser;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Put;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
-import org.kvorum.client.recipe.Registration;
-import org.kvorum.client.rpc.Errors;
-import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.client.recipe.RecipeSupervisor;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.proto.etcdserverpb.Member;
 import org.kvorum.proto.etcdserverpb.MemberListResponse;
@@ -32,29 +30,19 @@ import org.slf4j.LoggerFactory;
 final class ProxyRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyRegistry.class);
 
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
     private final UpstreamCalls cluster;
-    private final Client client;
-    private final Executor later;
-    private final boolean registers;
     private final String prefix;
     private final Member self;
 
-    /** Completes when this proxy is registered for the first time. Canceled by {@link #close}. */
-    private final CompletableFuture<Registration> registration = new CompletableFuture<>();
+    /** {@code null} without a prefix. */
+    private final @Nullable RecipeSupervisor<?> registration;
 
     /** Creates the registry, and registers this proxy if the settings have a prefix. */
-    ProxyRegistry(UpstreamCalls cluster, Client client, Scheduler scheduler, Settings settings) {
+    ProxyRegistry(UpstreamCalls cluster, Client client, Settings settings) {
         this.cluster = cluster;
-        this.client = client;
-        this.later = task -> scheduler.schedule(RETRY_DELAY, task);
-        this.registers = !settings.prefix().isEmpty();
         this.prefix = settings.prefix().endsWith("/") ? settings.prefix() : settings.prefix() + "/";
         this.self = member(settings.name(), settings.url());
-        if (registers) {
-            register(Put.of(prefix + settings.url(), value(settings)), settings.ttl());
-        }
+        this.registration = settings.prefix().isEmpty() ? null : register(client, prefix + settings.url(), settings);
     }
 
     /**
@@ -76,25 +64,16 @@ final class ProxyRegistry implements AutoCloseable {
         return value.toString();
     }
 
-    /** Retries the first attempt. Afterwards, the registration renews itself. */
-    private void register(Put put, Duration ttl) {
-        var unused = Registration.open(client, put, ttl).whenComplete((opened, failure) -> {
-            if (failure == null && registration.complete(opened)) {
-                LOG.atInfo().addKeyValue("key", put.key().toStringUtf8()).log("registered this proxy");
-            } else if (failure == null) {
-                opened.close();
-            } else if (!registration.isCancelled()) {
-                LOG.atWarn()
-                        .addKeyValue("error", Errors.of(failure).getMessage())
-                        .log("failed to register this proxy; retrying");
-                later.execute(() -> register(put, ttl));
-            }
-        });
+    private static RecipeSupervisor<?> register(Client client, String key, Settings settings) {
+        return RecipeSupervisor.register(client, Put.of(key, value(settings)), settings.ttl(), error -> LOG.atWarn()
+                        .addKeyValue("error", error.getMessage())
+                        .log("failed to register this proxy; retrying"))
+                .start(opened -> LOG.atInfo().addKeyValue("key", key).log("registered this proxy"));
     }
 
     /** Serves {@code MemberList}. */
     CompletableFuture<Bytes> members() {
-        if (!registers) {
+        if (registration == null) {
             return CompletableFuture.completedFuture(respond(List.of()));
         }
         var keys = KeyRange.prefix(Bytes.utf8(prefix));
@@ -127,8 +106,8 @@ final class ProxyRegistry implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!registration.cancel(false)) {
-            registration.join().close();
+        if (registration != null) {
+            registration.close();
         }
     }
 }

@@ -65,9 +65,8 @@ final class ProxyServices implements AutoCloseable {
         this.cached = new KvProxy(leasing == null ? upstream : leasing, scheduler, metrics);
         this.keys = settings.ordersReads() ? new Ordering(cached) : cached;
         this.watches = new WatchProxy(clusterWatches, metrics);
-        this.registry = settings.registry().url().isEmpty()
-                ? null
-                : new ProxyRegistry(upstream, client, scheduler, settings.registry());
+        this.registry =
+                settings.registry().url().isEmpty() ? null : new ProxyRegistry(upstream, client, settings.registry());
     }
 
     /** Returns the services for a server. */

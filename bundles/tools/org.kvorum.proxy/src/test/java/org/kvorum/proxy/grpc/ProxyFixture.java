@@ -19,7 +19,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kvorum.cli.flags.FlagException;
+import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.flags.WordReader;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
@@ -64,7 +64,7 @@ final class ProxyFixture implements AutoCloseable {
                     new WordReader(GrpcProxyCommand.command().flags())
                             .read(words)
                             .values());
-        } catch (FlagException e) {
+        } catch (CommandFailure e) {
             throw new AssertionError(e);
         }
     }

@@ -166,8 +166,8 @@ public final class RoleCommand {
     private static KeySpan span(List<String> words, Values flags) {
         boolean prefix = flags.is("prefix");
         boolean fromKey = flags.is("from-key");
-        if (prefix && fromKey && (words.size() == 1 || words.get(0).isEmpty())) {
-            throw CommandFailure.badArguments("--prefix and --from-key are mutually exclusive");
+        if (words.size() == 1 || words.get(0).isEmpty()) {
+            KeySpan.check(flags);
         }
         ByteString key = Utf8.bytes(words.get(0));
         if (key.isEmpty()) {

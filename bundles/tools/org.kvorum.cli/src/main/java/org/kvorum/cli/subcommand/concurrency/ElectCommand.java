@@ -81,8 +81,7 @@ public final class ElectCommand implements CommandHandler {
                     var read = RangeRequest.newBuilder()
                             .setKey(leader.get().getKey())
                             .setCountOnly(true);
-                    reply.setHeader(client.askPatiently(
-                                    CommandFailure.ERROR, ApiMethod.RANGE, RangeResponse.parser(), read.build())
+                    reply.setHeader(call.askWithoutTimeout(ApiMethod.RANGE, RangeResponse.parser(), read.build())
                             .getHeader());
                 }
                 call.show(new GetReply(reply.build()));

@@ -6,7 +6,6 @@ import static org.kvorum.cli.flags.Flag.number;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.ProcessRunner;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
@@ -62,12 +61,11 @@ public final class LockCommand implements CommandHandler {
     }
 
     private static void runExternal(Invocation call, List<String> external, QueueEntry candidate, RangeResponse own) {
-        ProcessRunner runner = call.execution().host().processRunner().orElseThrow();
         Map<String, String> variables = Map.of(
                 "ETCD_LOCK_KEY", candidate.key(),
                 "ETCD_LOCK_REV", Long.toString(own.getHeader().getRevision()));
         try {
-            ExternalCommand.run(runner, external, variables);
+            ExternalCommand.run(call, external, variables);
         } finally {
             candidate.leave();
         }

@@ -3,9 +3,14 @@ package org.kvorum.cli.subcommand.endpoint;
 
 import static org.kvorum.cli.flags.Flag.number;
 
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.kvorum.admin.GoStatus;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.EndpointSelection;
@@ -13,6 +18,7 @@ import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.reply.HashKvReply;
+import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.StatusReply;
 import org.kvorum.proto.etcdserverpb.HashKVRequest;
 import org.kvorum.proto.etcdserverpb.HashKVResponse;
@@ -60,18 +66,8 @@ public final class EndpointCommand {
     }
 
     private static int status(Invocation call) {
-        List<Map.Entry<String, StatusResponse>> all = new ArrayList<>();
-        String failure = EndpointSelection.forEach(
-                call,
-                "status",
-                (client, endpoint) -> all.add(Map.entry(
-                        endpoint,
-                        client.askOne(
-                                endpoint,
-                                ApiMethod.STATUS,
-                                StatusResponse.parser(),
-                                StatusRequest.getDefaultInstance()))));
-        call.show(new StatusReply(all));
+        var request = StatusRequest.getDefaultInstance();
+        String failure = show(call, "status", ApiMethod.STATUS, StatusResponse.parser(), request, StatusReply::new);
         return failure.isEmpty() ? 0 : CommandFailure.ERROR;
     }
 
@@ -79,16 +75,32 @@ public final class EndpointCommand {
         var request = HashKVRequest.newBuilder()
                 .setRevision(call.values().number("rev"))
                 .build();
-        List<Map.Entry<String, HashKVResponse>> all = new ArrayList<>();
-        String failure = EndpointSelection.forEach(
-                call,
-                "hash",
-                (client, endpoint) -> all.add(Map.entry(
-                        endpoint, client.askOne(endpoint, ApiMethod.HASH_KV, HashKVResponse.parser(), request))));
-        call.show(new HashKvReply(all));
+        String failure = show(call, "hash", ApiMethod.HASH_KV, HashKVResponse.parser(), request, HashKvReply::new);
         if (!failure.isEmpty()) {
             throw new CommandFailure(CommandFailure.ERROR, failure);
         }
         return 0;
+    }
+
+    /** Shows the responses of all endpoints, and returns the last failure; empty if there was none. */
+    private static <A> String show(
+            Invocation call,
+            String what,
+            ApiMethod method,
+            Parser<A> parser,
+            MessageLite request,
+            Function<List<Map.Entry<String, A>>, Reply> reply) {
+        var all = new ArrayList<Map.Entry<String, A>>();
+        String failure = "";
+        for (String endpoint : EndpointSelection.of(call)) {
+            try {
+                all.add(Map.entry(endpoint, call.client().askOne(endpoint, method, parser, request)));
+            } catch (KvorumException refusal) {
+                failure = GoStatus.told(refusal);
+                call.errors().print("Failed to get the " + what + " of endpoint " + endpoint + " (" + failure + ")");
+            }
+        }
+        call.show(reply.apply(all));
+        return failure;
     }
 }

@@ -28,7 +28,7 @@ public final class DiffCommand {
                                 kvorumctl diff 2 5 --prefix conf/
                                 kvorumctl diff 3 --brief   # the names of all keys that differ since revision 3
                                 """),
-                HistorySupport.of(DiffCommand::run),
+                DiffCommand::run,
                 Flag.text("prefix", "", "only keys with this prefix").taking("KEY"),
                 Flag.flag("brief", "do not print values"));
     }

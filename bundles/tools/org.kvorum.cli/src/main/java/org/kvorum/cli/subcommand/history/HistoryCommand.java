@@ -44,7 +44,7 @@ public final class HistoryCommand {
                                 kvorumctl history greeting
                                 kvorumctl history greeting --brief -w json   # one line for each change
                                 """),
-                HistorySupport.of(HistoryCommand::run),
+                HistoryCommand::run,
                 Flag.number("rev", 1, "start with the value at this revision").taking("REVISION"),
                 Flag.flag("brief", "do not print values"));
     }

@@ -1,30 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.history;
 
-import org.kvorum.admin.AdminException;
 import org.kvorum.admin.history.HistoryReader;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.text.Utf8;
 
 /** The parts that the commands of this package share. */
 final class HistorySupport {
     private HistorySupport() {}
-
-    /** Returns a handler that reports the errors of its calls like every other command. */
-    static CommandHandler of(CommandHandler subcommand) {
-        return call -> {
-            try {
-                return subcommand.run(call);
-            } catch (AdminException e) {
-                throw new CommandFailure(
-                        e.isCanceled() ? CommandHandler.INTERRUPTED_BY_SIGNAL : CommandFailure.ERROR, e.getMessage());
-            }
-        };
-    }
 
     /** Returns the history of a range, which says on stderr when it reads the backup. */
     static HistoryReader history(Invocation call, KeyRange keys) {

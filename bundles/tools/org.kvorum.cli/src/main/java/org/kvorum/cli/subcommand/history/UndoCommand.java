@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import org.kvorum.admin.AdminException;
 import org.kvorum.admin.GoStatus;
 import org.kvorum.admin.history.HistoryReader;
-import org.kvorum.admin.history.SavedPlan;
+import org.kvorum.admin.history.SavedPairs;
 import org.kvorum.admin.history.Undo;
 import org.kvorum.admin.history.UndoStep;
 import org.kvorum.admin.history.UndoStep.Outcome;
@@ -66,7 +66,7 @@ public final class UndoCommand {
                                 kvorumctl undo --prefix conf/ --to-revision 3 --dry-run
                                 kvorumctl undo --prefix conf/ --to-revision 3 --only-deleted --yes
                                 """),
-                HistorySupport.of(UndoCommand::run),
+                UndoCommand::run,
                 Flag.text("prefix", "", "the keys with this prefix").taking("KEY"),
                 Flag.flag("all-keys", "all keys, instead of --prefix"),
                 Flag.text("to", "", "revert to this point in time").taking("TIME"),
@@ -123,7 +123,7 @@ public final class UndoCommand {
         }
         // A time may mean another revision later, or at another member.
         var again = "run the command again with --to-revision " + way.revision();
-        try (var plan = SavedPlan.of(
+        try (var plan = SavedPairs.ofDifferences(
                 steps.peek(report::planned).filter(UndoStep::writes).map(UndoStep::difference))) {
             report.endOfPlan();
             if (0 < report.writes()) {
@@ -154,14 +154,14 @@ public final class UndoCommand {
         }
     }
 
-    private void write(SavedPlan plan, String again) throws IOException {
+    private void write(SavedPairs plan, String again) throws IOException {
         report.say("Writing. To continue after an interruption, " + again + ".");
         call.client().cancelOnStop();
         OptionalLong before;
         try (var bar = report.beginWriting()) {
             var writer =
                     undo.writer(call.client().requestBytesMax(), (step, outcome) -> report.ended(step, outcome, bar));
-            plan.forEach(writer::add);
+            plan.forEachDifference(writer::add);
             writer.flush();
             before = writer.revisionBefore();
         } catch (KvorumException refusal) {

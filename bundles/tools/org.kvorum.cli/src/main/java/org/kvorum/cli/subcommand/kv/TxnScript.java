@@ -9,7 +9,6 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
 import org.kvorum.proto.etcdserverpb.RequestOp;
@@ -82,13 +81,14 @@ final class TxnScript {
     }
 
     private ParsedWords read(Subcommand command, List<String> words, String line) {
+        ParsedWords read;
         try {
-            ParsedWords read = new WordReader(command.flags()).read(words);
-            call.refuseSurplus(read.arguments());
-            return read;
-        } catch (FlagException wrong) {
+            read = new WordReader(command.flags()).read(words);
+        } catch (CommandFailure wrong) {
             throw invalid("invalid operation: " + line + " (" + wrong.text() + ")");
         }
+        call.refuseSurplus(read.arguments());
+        return read;
     }
 
     private static CommandFailure invalid(String text) {

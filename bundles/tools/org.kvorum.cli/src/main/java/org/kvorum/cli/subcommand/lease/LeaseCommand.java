@@ -92,7 +92,7 @@ public final class LeaseCommand {
                         ApiMethod.LEASE_REVOKE,
                         LeaseRevokeResponse.parser(),
                         LeaseRevokeRequest.newBuilder().setID(id).build());
-        call.show(ConfirmationReply.of(response, "lease " + Hex.wide(id) + " revoked"));
+        call.show(new ConfirmationReply(response, "lease " + Hex.wide(id) + " revoked"));
         return 0;
     }
 

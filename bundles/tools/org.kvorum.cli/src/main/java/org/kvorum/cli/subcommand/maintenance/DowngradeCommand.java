@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.maintenance;
 
+import java.util.List;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.reply.ConfirmationReply;
+import org.kvorum.cli.reply.LinesReply;
 import org.kvorum.proto.etcdserverpb.DowngradeRequest;
 import org.kvorum.proto.etcdserverpb.DowngradeRequest.DowngradeAction;
 import org.kvorum.proto.etcdserverpb.DowngradeResponse;
@@ -67,8 +68,8 @@ public final class DowngradeCommand {
                     case CANCEL -> "cancel";
                     default -> "validate";
                 };
-        call.show(new ConfirmationReply(
-                response, false, "Downgrade " + what + " success, cluster version " + response.getVersion()));
+        call.show(new LinesReply(
+                response, List.of("Downgrade " + what + " success, cluster version " + response.getVersion())));
         return 0;
     }
 }

@@ -3,7 +3,6 @@ package org.kvorum.cli.subcommand.member;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
@@ -30,9 +29,6 @@ final class MemberAdd implements CommandHandler {
                         .build());
         call.show(new MembersReply(
                 response,
-                response.getHeader(),
-                Optional.of(response.getMember()),
-                response.getMembersList(),
                 MemberCommand.told(
                         response.getMember().getID(),
                         response.getMember().getIsLearner() ? "added as learner to" : "added to",

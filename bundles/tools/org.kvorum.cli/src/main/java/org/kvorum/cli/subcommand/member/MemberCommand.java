@@ -84,11 +84,7 @@ public final class MemberCommand {
         long id = MemberArgument.id(call);
         var request = MemberRemoveRequest.newBuilder().setID(id).build();
         var response = call.ask(ApiMethod.MEMBER_REMOVE, MemberRemoveResponse.parser(), request);
-        call.show(MembersReply.of(
-                response,
-                response.getHeader(),
-                response.getMembersList(),
-                told(id, "removed from", response.getHeader())));
+        call.show(new MembersReply(response, told(id, "removed from", response.getHeader())));
         return 0;
     }
 
@@ -96,11 +92,7 @@ public final class MemberCommand {
         long id = MemberArgument.id(call);
         var request = MemberPromoteRequest.newBuilder().setID(id).build();
         var response = call.ask(ApiMethod.MEMBER_PROMOTE, MemberPromoteResponse.parser(), request);
-        call.show(MembersReply.of(
-                response,
-                response.getHeader(),
-                response.getMembersList(),
-                told(id, "promoted in", response.getHeader())));
+        call.show(new MembersReply(response, told(id, "promoted in", response.getHeader())));
         return 0;
     }
 
@@ -110,11 +102,7 @@ public final class MemberCommand {
         var request =
                 MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build();
         var response = call.ask(ApiMethod.MEMBER_UPDATE, MemberUpdateResponse.parser(), request);
-        call.show(MembersReply.of(
-                response,
-                response.getHeader(),
-                response.getMembersList(),
-                told(id, "updated in", response.getHeader())));
+        call.show(new MembersReply(response, told(id, "updated in", response.getHeader())));
         return 0;
     }
 

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.member;
 
+import java.util.List;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.reply.ConfirmationReply;
+import org.kvorum.cli.reply.LinesReply;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;
 import org.kvorum.proto.etcdserverpb.MoveLeaderResponse;
@@ -51,6 +52,6 @@ public final class MoveLeaderCommand implements CommandHandler {
                         MoveLeaderResponse.parser(),
                         MoveLeaderRequest.newBuilder().setTargetID(target).build());
         String text = "Leadership transferred from " + Hex.id(leader) + " to " + Hex.id(target);
-        call.show(new ConfirmationReply(response, false, text));
+        call.show(new LinesReply(response, List.of(text)));
     }
 }

@@ -91,23 +91,23 @@ public final class MakeMirrorCommand implements CommandHandler {
     @Override
     public int run(Invocation call) {
         call.only("DESTINATION");
-        Renaming renaming = renaming(call.values());
+        var prefix = Utf8.bytes(call.values().text("prefix"));
+        var replacement = Utf8.bytes(replacement(call.values()));
         try (BlockingClient destination = call.others(source -> destination(call, source))) {
-            var mirror = new Mirror(call.client(), destination, renaming, opsMax(call.values()));
+            var mirror = new Mirror(call.client(), destination, prefix, replacement, opsMax(call.values()));
             call.client().cancelOnStop();
             destination.cancelOnStop();
             return run(call, mirror);
         }
     }
 
-    private static Renaming renaming(Values flags) {
+    private static String replacement(Values flags) {
         boolean toRoot = flags.is("no-dest-prefix");
         String other = flags.text("dest-prefix");
         if (toRoot && !other.isEmpty()) {
             throw CommandFailure.badArguments("--dest-prefix and --no-dest-prefix are mutually exclusive");
         }
-        String prefix = flags.text("prefix");
-        return new Renaming(Utf8.bytes(prefix), Utf8.bytes(toRoot || !other.isEmpty() ? other : prefix));
+        return toRoot || !other.isEmpty() ? other : flags.text("prefix");
     }
 
     private static int opsMax(Values flags) {

@@ -38,7 +38,8 @@ final class Mirror {
 
     private final BlockingClient source;
     private final BlockingClient destination;
-    private final Renaming renaming;
+    private final ByteString replacement;
+    private final int prefixBytes;
     private final KeySpan span;
     private final int opsMax;
     private final AtomicLong total = new AtomicLong();
@@ -46,14 +47,15 @@ final class Mirror {
     /**
      * Creates a mirror.
      *
-     * @param renaming its prefix selects the keys
+     * @param replacement replaces the prefix in the other cluster
      * @param opsMax the largest number of operations in a transaction
      */
-    Mirror(BlockingClient source, BlockingClient destination, Renaming renaming, int opsMax) {
+    Mirror(BlockingClient source, BlockingClient destination, ByteString prefix, ByteString replacement, int opsMax) {
         this.source = source;
         this.destination = destination;
-        this.renaming = renaming;
-        this.span = KeySpan.below(renaming.prefix());
+        this.replacement = replacement;
+        this.prefixBytes = prefix.size();
+        this.span = KeySpan.below(prefix);
         this.opsMax = opsMax;
     }
 
@@ -137,15 +139,14 @@ final class Mirror {
     private RequestOp op(Event event) {
         if (event.getType() == Event.EventType.DELETE) {
             return RequestOp.newBuilder()
-                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
-                            .setKey(renaming.of(event.getKv().getKey())))
+                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(renamed(event.getKv())))
                     .build();
         }
         return RequestOp.newBuilder().setRequestPut(copyOf(event.getKv())).build();
     }
 
     private PutRequest.Builder copyOf(KeyValue pair) {
-        return PutRequest.newBuilder().setKey(renaming.of(pair.getKey())).setValue(pair.getValue());
+        return PutRequest.newBuilder().setKey(renamed(pair)).setValue(pair.getValue());
     }
 
     private void commit(List<RequestOp> ops) {
@@ -159,5 +160,9 @@ final class Mirror {
     private void write(ApiMethod method, Parser<?> parser, MessageLite request, int keys) {
         destination.askPatiently(CommandFailure.ERROR, method, parser, request);
         total.addAndGet(keys);
+    }
+
+    private ByteString renamed(KeyValue pair) {
+        return replacement.concat(pair.getKey().substring(prefixBytes));
     }
 }

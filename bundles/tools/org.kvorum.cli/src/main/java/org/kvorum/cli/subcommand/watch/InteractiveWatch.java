@@ -11,7 +11,6 @@ import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
-import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
 import org.kvorum.cli.text.GoQuote;
@@ -99,12 +98,7 @@ final class InteractiveWatch {
             complain("Invalid command " + GoQuote.quote(line) + ": " + WatchWords.NO_KEY);
             return;
         }
-        ParsedWords words;
-        try {
-            words = new WordReader(WatchCommand.FLAGS).read(raw);
-        } catch (FlagException wrong) {
-            throw CommandFailure.badArguments(wrong.text());
-        }
+        ParsedWords words = new WordReader(WatchCommand.FLAGS).read(raw);
         WatchWords keys = WatchWords.of(words.arguments(), raw, variables);
         if (words.arguments().isEmpty() && variables.key().isEmpty()) {
             throw CommandFailure.badArguments(WatchWords.NO_KEY);

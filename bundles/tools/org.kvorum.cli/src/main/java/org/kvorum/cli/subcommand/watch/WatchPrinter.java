@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.kvorum.admin.BlockingWatch;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.ProcessRunner;
 import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.reply.WatchReply;
@@ -47,16 +46,16 @@ final class WatchPrinter {
         if (external.isEmpty()) {
             return;
         }
-        ProcessRunner runner = call.execution().host().processRunner().orElseThrow();
         Map<String, String> variables = Map.of(
                 "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()),
                 "ETCD_WATCH_EVENT_TYPE", GoQuote.quote(event.getType().name()),
                 "ETCD_WATCH_KEY", GoQuote.quote(event.getKv().getKey()),
                 "ETCD_WATCH_VALUE", GoQuote.quote(event.getKv().getValue()));
-        String failure = ExternalCommand.failure(runner, external, variables);
-        if (!failure.isEmpty()) {
+        try {
+            ExternalCommand.run(call, external, variables);
+        } catch (CommandFailure failure) {
             String words = external.stream().map(GoQuote::quote).collect(Collectors.joining(" ", "[", "]"));
-            call.errors().print("command " + words + " error (" + failure + ")");
+            call.errors().print("command " + words + " error (" + failure.text() + ")");
             throw new CommandFailure(CommandFailure.ERROR, "");
         }
     }
