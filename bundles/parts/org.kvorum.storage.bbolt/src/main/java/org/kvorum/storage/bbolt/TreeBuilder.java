@@ -14,6 +14,9 @@ final class TreeBuilder {
     /** A branch with one child would be useless. */
     private static final int CHILDREN_MIN = 2;
 
+    /** Beyond this many pages, sharing saves less than 5 %, and only slows down reading. */
+    private static final int PAIR_PAGES_MAX = 19;
+
     private final PageSink output;
     private final int pageBytes;
 
@@ -61,16 +64,13 @@ final class TreeBuilder {
 
         /**
          * Returns whether a large value shares the overflow pages of the others. Otherwise, with values of about one
-         * and a half pages, a quarter of the file would be unused. For larger values this would only slow down reading.
+         * and a half pages, a quarter of the file would be unused.
          */
         private boolean sharesOverflow(Item item, long together) {
-            return together > pageBytes
-                    && together <= 4L * pageBytes
-                    && pages(together) < pages(openBytes) + pages(Layout.PAGE_HEADER_BYTES + item.bytes());
-        }
-
-        private long pages(long bytes) {
-            return PageEncoder.pages(bytes, pageBytes);
+            if (open.size() == 1) {
+                return pairs(openBytes, item);
+            }
+            return together > pageBytes && together <= 4L * pageBytes && savesPage(openBytes, item);
         }
 
         boolean tooSmall() {
@@ -122,6 +122,19 @@ final class TreeBuilder {
         long page(List<Item> items) {
             return output.page(height == 0 ? Layout.LEAF : Layout.BRANCH, items);
         }
+    }
+
+    /** Returns whether a second record joins a leaf of this size, because that saves a page. etcd always joins two. */
+    boolean pairs(long leafBytes, Item second) {
+        return pages(leafBytes + second.bytes()) <= PAIR_PAGES_MAX && savesPage(leafBytes, second);
+    }
+
+    private boolean savesPage(long leafBytes, Item item) {
+        return pages(leafBytes + item.bytes()) < pages(leafBytes) + pages(Layout.PAGE_HEADER_BYTES + item.bytes());
+    }
+
+    private long pages(long size) {
+        return PageEncoder.pages(size, pageBytes);
     }
 
     /**

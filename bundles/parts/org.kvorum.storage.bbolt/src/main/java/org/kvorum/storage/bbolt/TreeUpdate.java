@@ -93,7 +93,7 @@ final class TreeUpdate {
      */
     private void visit(TreePage page, Bytes key, int height, Bytes to) throws IOException {
         if (page.leaf()) {
-            if (canStay(page) && target.addPage(0, key, page.id(), page.pages() > 1)) {
+            if (canStay(page, to) && target.addPage(0, key, page.id(), page.pages() > 1)) {
                 mergeRest(to);
             } else {
                 removed.accept(page);
@@ -114,11 +114,18 @@ final class TreeUpdate {
 
     /**
      * Returns whether all changes come after the last record of a leaf that is full. So appended records do not move
-     * large values before them.
+     * large values before them, except once to form a pair.
      */
-    private boolean canStay(TreePage leaf) {
+    private boolean canStay(TreePage leaf, Bytes to) {
         if (leaf.count() == 0 || moved.contains(leaf.id())) {
             return false;
+        }
+        if (leaf.count() == 1 && changes.hasNext(to)) {
+            var next = changes.peek();
+            var value = next.value();
+            if (value != null && target.pairs(leaf.usedBytes(), new Item(next.key(), value, flags))) {
+                return false;
+            }
         }
         boolean full = leaf.usedBytes() >= pages.meta().pageSize() * 3 / 4;
         return full

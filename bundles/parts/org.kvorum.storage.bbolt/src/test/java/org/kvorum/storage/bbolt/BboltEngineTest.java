@@ -9,9 +9,12 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
@@ -48,6 +51,33 @@ final class BboltEngineTest extends StorageEngineContract {
                         .isLessThan(Layout.PAGE_BYTES);
             }
         }
+    }
+
+    /** etcd's bbolt appends at least two records to each leaf, also if each has a commit of its own. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 60})
+    void largeValuesAreAsDenseAsInEtcd(int perCommit, @TempDir Path directory) {
+        int records = 60;
+        var tooLarge = new ArrayList<Integer>();
+        for (int size = 1300; size < 70_000; size += size / 17) {
+            try (var store =
+                    (BboltStore) engine().open(new StoreOptions(directory.resolve("s" + size), 1 << 20, false))) {
+                for (int i = 0; i < records; ) {
+                    var batch = new WriteBatch();
+                    while (batch.size() < perCommit) {
+                        batch.put(Bucket.KEY, Bytes.bigEndian(i++), Bytes.wrap(new byte[size]));
+                    }
+                    store.write(batch);
+                }
+                long pair = Layout.PAGE_HEADER_BYTES + 2L * (Layout.ELEMENT_BYTES + Long.BYTES + size);
+                long leaves = records / 2 * PageEncoder.pages(pair, Layout.PAGE_BYTES);
+                // two meta pages, the root and a branch
+                if (leaves * 1.05 + 4 < store.databaseSize().orElseThrow().inUseBytes() / (double) Layout.PAGE_BYTES) {
+                    tooLarge.add(size);
+                }
+            }
+        }
+        assertThat(tooLarge).isEmpty();
     }
 
     @Test
