@@ -19,7 +19,9 @@ import org.kvorum.api.wal.WalOptions;
  * start and the syncs of other processes.
  */
 final class Segment implements Closeable {
-    private static final int STEP_BYTES = 1 << 20;
+    private static final int PIECE_BYTES_MIN = 4 << 10;
+    private static final int PIECE_BYTES_MAX = 32 << 10;
+    private static final int PIECES = 32;
     private static final int LARGE_WRITE_BYTES = 128 << 10;
 
     private final DiskFile file;
@@ -41,7 +43,7 @@ final class Segment implements Closeable {
         this.position = position;
         this.reserved = position;
         this.fsync = fsync;
-        this.zeros = ByteBuffer.allocateDirect((int) Math.min(STEP_BYTES, bytes));
+        this.zeros = ByteBuffer.allocateDirect((int) Math.min(PIECE_BYTES_MAX, bytes));
     }
 
     /** Creates an empty segment. */
@@ -112,12 +114,20 @@ final class Segment implements Closeable {
         frames.clear();
     }
 
+    /**
+     * Linux caches the bytes of one write as one folio, and counts all of it as written whenever an append changes it.
+     * So the zeros are written in aligned pieces, of about the size of the appends.
+     */
     private void reserve(long end) throws IOException {
         // A large write allocates its own blocks: zeros would double its bytes to save one update of the metadata.
         if (end > reserved && end < bytes && end - position < LARGE_WRITE_BYTES) {
-            long next = Math.min(bytes, end + zeros.capacity());
-            file.write(zeros.clear().limit((int) (next - end)), end);
-            reserved = next;
+            long piece = Math.max(PIECE_BYTES_MIN, Math.min(PIECE_BYTES_MAX, Long.highestOneBit(end - position)));
+            reserved = end;
+            for (int i = 0; i < PIECES && reserved < bytes; i++) {
+                long next = Math.min(bytes, (reserved / piece + 1) * piece);
+                file.write(zeros.clear().limit((int) (next - reserved)), reserved);
+                reserved = next;
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package org.kvorum.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
@@ -95,6 +98,28 @@ final class RealDiskTest {
             assertThat(wal.reclaim()).isTrue();
             assertThat(segment.size()).isEqualTo(size - SEGMENT_BYTES / DeletedSegments.STEPS);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 3_000, 10_000, 50_000})
+    void theKernelCountsLittleMoreThanAnAppendWrites(int bytes) throws IOException {
+        var io = Path.of("/proc/thread-self/io");
+        assumeTrue(Files.isReadable(io), "reads /proc");
+        var options = new WalOptions(member.resolve("wal"), member.resolve("snap"), 64 << 20, 1, 1, true);
+        try (var wal = factory.create(disk, options, LogFixture.METADATA, List.of(), HardState.EMPTY)) {
+            int appends = 300;
+            long before = writeBytes(io);
+            for (int i = 1; i <= appends; i++) {
+                wal.append(LogFixture.entries(1, i, 1, bytes), null);
+                wal.sync();
+            }
+            // Allow for pages of 64 KiB.
+            assertThat((writeBytes(io) - before) / appends).isLessThan(3L * bytes + (80 << 10));
+        }
+    }
+
+    private static long writeBytes(Path io) throws IOException {
+        return Long.parseLong(Files.readString(io).replaceAll("(?s).*\nwrite_bytes: (\\d+).*", "$1"));
     }
 
     @Test
