@@ -250,6 +250,32 @@ enum Mutant implements Sabotage {
         }
     },
 
+    /** A response also completes the later rounds in flight, as if their reads had joined a round that had begun. */
+    READ_JOINS_AN_EARLIER_ROUND(faults(DELAY).and(CLIENTS, 7)) {
+        @Override
+        public MemberParts on(MemberParts parts, String machine) {
+            var contexts = new ArrayDeque<Bytes>();
+            var recording = answering(parts, message -> {
+                if (message instanceof Message.ReadIndex read) {
+                    contexts.add(read.context());
+                }
+                return null;
+            });
+            return parts.with(transports(
+                    parts.with(recording),
+                    handler -> wrap(
+                            PeerHandler.class,
+                            handler,
+                            (method, arguments, call) -> method.equals("process")
+                                            && arguments[0] instanceof Message.ReadIndexResponse old
+                                            && contexts.contains(old.context())
+                                    ? call.with(new Message.ReadIndexResponse(
+                                            old.to(), old.from(), old.term(), old.index(), contexts.getLast()))
+                                    : call.with(arguments)),
+                    (transport, handler) -> transport));
+        }
+    },
+
     /** Proposals forwarded to the leader are sent twice. */
     FORWARDED_PROPOSAL_TWICE(faults()) {
         @Override

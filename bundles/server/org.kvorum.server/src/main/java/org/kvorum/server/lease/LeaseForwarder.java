@@ -18,6 +18,7 @@ import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.server.runtime.BatchPacer;
 
 /**
  * Sends lease requests to one leader, over a bounded number of connections. Renewals that wait share one request. The
@@ -29,6 +30,7 @@ final class LeaseForwarder {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final int BATCHES_MAX = 4;
+    private static final int DISTANT_BATCHES_MAX = 16;
     private static final int BATCH_LEASES_MAX = 4096;
     private static final int SINGLES_MAX = 64;
 
@@ -39,6 +41,7 @@ final class LeaseForwarder {
     private final PeerClient client;
     private final EventLoop loop;
     private final Ticker ticker;
+    private final BatchPacer pacer;
 
     private final Queue<Request> renewals = new ArrayDeque<>();
     private final Queue<Request> singles = new ArrayDeque<>();
@@ -60,6 +63,7 @@ final class LeaseForwarder {
         this.client = client;
         this.loop = loop;
         this.ticker = ticker;
+        this.pacer = new BatchPacer(loop, ticker, BATCHES_MAX, DISTANT_BATCHES_MAX, () -> change(() -> {}));
         this.batchFromNanos = ticker.nanos();
     }
 
@@ -127,14 +131,16 @@ final class LeaseForwarder {
         if (ticker.nanos() - batchFromNanos < 0) {
             singles.addAll(take(renewals, Integer.MAX_VALUE));
         }
-        var batch = take(renewals, batchesSent < BATCHES_MAX ? BATCH_LEASES_MAX : 0);
+        var batch = take(renewals, !renewals.isEmpty() && pacer.isDue(batchesSent) ? BATCH_LEASES_MAX : 0);
         if (!batch.isEmpty()) {
             batchesSent++;
+            long sentNanos = pacer.sent();
             var unused = client.renewLeases(
                             urls, batch.stream().map(Request::id).toList(), TIMEOUT)
                     .whenComplete((ttls, failure) -> change(() -> {
                         batchesSent--;
                         if (failure == null) {
+                            pacer.responded(sentNanos);
                             renewed(batch, ttls);
                         } else {
                             batch.forEach(request -> request.response().completeExceptionally(failure));

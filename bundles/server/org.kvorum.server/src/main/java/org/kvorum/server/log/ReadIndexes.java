@@ -2,6 +2,7 @@
 package org.kvorum.server.log;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,13 +21,14 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.ReadState;
+import org.kvorum.server.runtime.BatchPacer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs ReadIndex rounds for linearizable reads. All reads that arrive during one round share the next one, and then
- * wait until its index is applied. If there is no response, the request is retried; a response to any of the requests
- * completes the round.
+ * Runs ReadIndex rounds for linearizable reads. A read joins the next round that begins, and then waits until its index
+ * is applied. If the round trip is long, several rounds are in flight. A response completes its round and all earlier
+ * ones, because their reads arrived before its request. So a retry belongs to the newest round.
  *
  * <p>All methods except {@link #read()}, {@link #readLeases()} and {@link #applied()} must be called on the loop of the
  * consensus.
@@ -36,7 +38,10 @@ public final class ReadIndexes {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(250);
 
+    private static final int ROUNDS_MAX = 6;
+
     private final EventLoop loop;
+    private final BatchPacer pacer;
     private final Ticker ticker;
     private final RequestIds ids;
     private final Consumer<Bytes> ask;
@@ -49,7 +54,7 @@ public final class ReadIndexes {
     private final ConcurrentLinkedQueue<CompletableFuture<Void>> incoming = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>((a, b) -> Long.compare(a.index(), b.index()));
-    private @Nullable Round round;
+    private final ArrayDeque<Round> rounds = new ArrayDeque<>();
 
     private boolean retryScheduled;
     private boolean expiryScheduled;
@@ -66,12 +71,13 @@ public final class ReadIndexes {
     private static final class Round {
         private final List<CompletableFuture<Void>> readers;
         private final List<Bytes> contexts = new ArrayList<>();
-        private final long deadlineNanos;
+        private final long begunNanos;
         private long retryNanos;
 
-        Round(List<CompletableFuture<Void>> readers, long deadlineNanos) {
+        Round(List<CompletableFuture<Void>> readers, long begunNanos) {
             this.readers = readers;
-            this.deadlineNanos = deadlineNanos;
+            this.begunNanos = begunNanos;
+            this.retryNanos = begunNanos + RETRY_INTERVAL.toNanos();
         }
     }
 
@@ -94,6 +100,7 @@ public final class ReadIndexes {
             Metrics metrics) {
         this.loop = loop;
         this.ticker = ticker;
+        this.pacer = new BatchPacer(loop, ticker, 1, ROUNDS_MAX, this::begin);
         this.ids = ids;
         this.ask = ask;
         this.appliedIndex = appliedIndex;
@@ -131,7 +138,7 @@ public final class ReadIndexes {
     }
 
     private void begin() {
-        if (round != null) {
+        if (!pacer.isDue(rounds.size())) {
             // Reads that arrived meanwhile share the next round: an index requested before them may be too old.
             return;
         }
@@ -141,16 +148,20 @@ public final class ReadIndexes {
             readers.add(reader);
         }
         if (!readers.isEmpty()) {
-            var begun = new Round(readers, ticker.nanos() + timeoutNanos);
-            round = begun;
-            ask(begun);
+            rounds.add(new Round(readers, pacer.sent()));
+            ask();
         }
     }
 
-    private void ask(Round asked) {
+    private void askAgain() {
+        long next = ticker.nanos() + RETRY_INTERVAL.toNanos();
+        rounds.forEach(round -> round.retryNanos = next);
+        ask();
+    }
+
+    private void ask() {
         var context = Bytes.bigEndian(ids.next());
-        asked.contexts.add(context);
-        asked.retryNanos = ticker.nanos() + RETRY_INTERVAL.toNanos();
+        rounds.getLast().contexts.add(context);
         retryAfter(RETRY_INTERVAL);
         ask.accept(context);
     }
@@ -168,17 +179,19 @@ public final class ReadIndexes {
 
     private void retry() {
         retryScheduled = false;
-        var asked = round;
+        var asked = rounds.peek();
         if (asked == null) {
             return;
         }
         long now = ticker.nanos();
-        if (asked.deadlineNanos - now < 0) {
+        if (timeoutNanos < now - asked.begunNanos) {
             slow.increment();
             LOG.atWarn()
                     .addKeyValue("timeout", Duration.ofNanos(timeoutNanos))
                     .log("timed out waiting for read index response (local node might have slow network)");
-            timeOut();
+            fail(rounds.remove().readers, ErrorCode.TIMEOUT);
+            retry();
+            begin();
         } else if (asked.retryNanos - now > 0) {
             retryAfter(Duration.ofNanos(asked.retryNanos - now));
         } else {
@@ -190,7 +203,7 @@ public final class ReadIndexes {
                                     .toHex()))
                     .addKeyValue("retry-timeout", RETRY_INTERVAL)
                     .log("waiting for ReadIndex response took too long, retrying");
-            ask(asked);
+            askAgain();
         }
     }
 
@@ -198,17 +211,29 @@ public final class ReadIndexes {
     public void answered(List<ReadState> states) {
         assert loop.inLoop();
         for (var state : states) {
-            var current = round;
-            if (current != null && current.contexts.contains(state.context())) {
-                waiting.add(new Waiting(state.index(), current.readers, current.deadlineNanos));
-                round = null;
-                scheduled.set(true);
-                begin();
-            } else {
+            var answered = roundOf(state.context());
+            if (answered == null) {
                 slow.increment();
+                continue;
             }
+            pacer.responded(answered.begunNanos);
+            Round ended;
+            do {
+                ended = rounds.remove();
+                waiting.add(new Waiting(state.index(), ended.readers, ended.begunNanos + timeoutNanos));
+            } while (ended != answered);
+            begin();
         }
         completeApplied();
+    }
+
+    private @Nullable Round roundOf(Bytes context) {
+        for (var round : rounds) {
+            if (round.contexts.contains(context)) {
+                return round;
+            }
+        }
+        return null;
     }
 
     /** Completes the reads whose index is applied; any thread, after the applied index has changed. */
@@ -265,29 +290,16 @@ public final class ReadIndexes {
 
     /** Retries immediately: the leader could not respond before the first commit of its term. */
     public void termBegun() {
-        var current = round;
-        if (current != null) {
-            ask(current);
+        if (!rounds.isEmpty()) {
+            askAgain();
         }
     }
 
     /** Repeats the current request at a new leader. The reads continue to wait. */
     public void leaderElected() {
-        var current = round;
-        if (current != null) {
+        if (!rounds.isEmpty()) {
             failed.increment();
-            ask(current);
+            askAgain();
         }
-    }
-
-    private void timeOut() {
-        assert loop.inLoop();
-        var ended = round;
-        if (ended != null) {
-            round = null;
-            fail(ended.readers, ErrorCode.TIMEOUT);
-        }
-        scheduled.set(true);
-        begin();
     }
 }

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.Metrics;
@@ -65,6 +70,45 @@ final class ReadIndexesTest {
             loop.execute(indexes::leaderElected);
         }
         assertThat(read).isCompletedExceptionally();
+    }
+
+    /** The invariant: a read completes only by the response to a request that was sent after it. */
+    @ParameterizedTest
+    @CsvSource({"1, 0, 1", "8, 0, 6", "20, 0, 6", "150, 0, 6", "20, 0.1, 6"})
+    void overlappingReadsWaitLittleMoreThanARoundTrip(int roundTrip, double loss, int inFlightMax) {
+        var random = new Random(roundTrip);
+        var waits = new LongSummaryStatistics();
+        var answered = new AtomicInteger();
+        var reads = new ArrayList<CompletableFuture<Void>>();
+        int sent = 0;
+        int steps = 20_000;
+        for (int step = 0; step < steps; step++) {
+            if (random.nextInt(3) == 0) {
+                int before = asked.size();
+                long start = environment.ticker().nanos();
+                reads.add(indexes.read().thenRun(() -> {
+                    assertThat(answered.get()).isGreaterThan(before);
+                    waits.accept(environment.ticker().nanos() - start);
+                }));
+            }
+            simulation.runFor(Duration.ofNanos(roundTrip * 10_000L));
+            while (sent < asked.size()) {
+                var response = List.of(new ReadState(1, asked.get(sent)));
+                int number = ++sent;
+                if (loss <= random.nextDouble()) {
+                    loop.schedule(Duration.ofMillis(roundTrip), () -> {
+                        answered.set(number);
+                        indexes.answered(response);
+                    });
+                }
+            }
+        }
+        assertThat(reads).noneMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(waits.getCount()).isGreaterThan(reads.size() * 95L / 100);
+        assertThat(asked).hasSizeLessThanOrEqualTo(steps / 100 * inFlightMax);
+        if (1 < inFlightMax && loss == 0) {
+            assertThat(waits.getAverage() / 1e6 / roundTrip).isLessThan(1.25);
+        }
     }
 
     private void run(int millis) {
