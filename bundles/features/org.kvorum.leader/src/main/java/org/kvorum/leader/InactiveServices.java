@@ -6,15 +6,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /**
  * Reports the cluster services that are configured but not active, and so cannot report their own problems: because the
@@ -39,6 +43,13 @@ public final class InactiveServices {
     private final Map<String, Problems> reported = new HashMap<>();
 
     private Map<String, String> found = Map.of();
+    private List<ComponentDescriptionDTO> services = List.of();
+
+    /** Other components are read only after a change. At the latest, SCR reports it in {@code service.changecount}. */
+    private final AtomicBoolean changed = new AtomicBoolean(true);
+
+    private final AllServiceListener serviceListener = event -> changed.set(true);
+    private final BundleListener bundleListener = event -> changed.set(true);
 
     /** Creates the component. */
     @Activate
@@ -50,6 +61,8 @@ public final class InactiveServices {
     /** Starts to poll, because SCR has no event for a failed activation. */
     @Activate
     void start() {
+        context.addServiceListener(serviceListener);
+        context.addBundleListener(bundleListener);
         var unused = Tasks.start("inactive", () -> {
             while (!Tasks.await(closed, Duration.ofSeconds(2))) {
                 poll();
@@ -80,13 +93,19 @@ public final class InactiveServices {
     @Deactivate
     void close() {
         closed.complete(true);
+        context.removeServiceListener(serviceListener);
+        context.removeBundleListener(bundleListener);
         poll();
     }
 
     private Map<String, String> find() {
         // An empty text marks a service that is configured and has no problem.
         var problems = new HashMap<String, String>();
-        for (var type : scr.getComponentDescriptionDTOs()) {
+        var types = changed.getAndSet(false) || !found.isEmpty() ? scr.getComponentDescriptionDTOs() : services;
+        services = types.stream()
+                .filter(type -> SERVICE.matcher(type.name).matches())
+                .toList();
+        for (var type : types) {
             for (var each : scr.getComponentConfigurationDTOs(type)) {
                 if (SERVICE.matcher(type.name).matches()) {
                     var pid = String.valueOf(each.properties.get("service.pid"));

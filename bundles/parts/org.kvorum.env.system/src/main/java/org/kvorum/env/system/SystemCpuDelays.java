@@ -18,7 +18,16 @@ final class SystemCpuDelays implements CpuDelays {
     /** Requests do not wait for other threads, such as those of the JIT compiler. */
     private static final String OWN_THREAD = "kvorum-";
 
+    /** Since the last call, an idle process has used fewer clock ticks of 10 ms, and this thread has waited less. */
+    private static final long IDLE_TICKS = 8, IDLE_WAIT_NANOS = 10_000_000;
+
+    private static final int SKIPS_MAX = 10;
+
     private final Path root;
+    private final List<Total> ofKernel = new ArrayList<>();
+    private long cpuTicks;
+    private long waitNanos;
+    private int skips = SKIPS_MAX;
 
     /** Whether a thread is one of Kvorum's, by its id. */
     private Map<String, Boolean> own = Map.of();
@@ -30,9 +39,13 @@ final class SystemCpuDelays implements CpuDelays {
 
     @Override
     public List<Total> read() {
-        var totals = new ArrayList<Total>();
-        readThreads(totals);
-        readCgroups(totals);
+        if (!isIdle() || SKIPS_MAX < ++skips) {
+            skips = 0;
+            ofKernel.clear();
+            readThreads(ofKernel);
+            readCgroups(ofKernel);
+        }
+        var totals = new ArrayList<>(ofKernel);
         for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             // The cycles of ZGC and Shenandoah run beside the application.
             if (!collector.getName().endsWith("Cycles")) {
@@ -41,6 +54,24 @@ final class SystemCpuDelays implements CpuDelays {
             }
         }
         return totals;
+    }
+
+    /**
+     * Threads that have work either use CPU time, or wait for it as this one does. That takes two files to find out.
+     */
+    private boolean isIdle() {
+        var stat = text(root.resolve("proc/self/stat"));
+        // The name may contain spaces. The user and the system time are the 12th and 13th field after it.
+        var process = stat.substring(stat.lastIndexOf(')') + 1).split(" ", 15);
+        var thread = text(root.resolve("proc/thread-self/schedstat")).split(" ", -1);
+        if (process.length < 15 || thread.length != 3) {
+            return false;
+        }
+        long ticksBefore = cpuTicks;
+        long waitBefore = waitNanos;
+        cpuTicks = Long.parseLong(process[12]) + Long.parseLong(process[13]);
+        waitNanos = Long.parseLong(thread[1]);
+        return cpuTicks - ticksBefore < IDLE_TICKS && waitNanos - waitBefore < IDLE_WAIT_NANOS;
     }
 
     private void readThreads(List<Total> totals) {

@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.api.env.CpuDelays.Total;
 
@@ -40,6 +42,21 @@ final class SystemCpuDelaysTest {
         write("proc/self/task/9/comm", "kvorum-ended");
 
         assertThat(read(Cause.STARVATION)).containsExactly("200/3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 1000, 200", "50, 0, 0, 900", "0, 50, 0, 900", "0, 0, 20000000, 900"})
+    void readsTheThreadsAgainUnlessTheProcessIsIdle(int user, int system, int waitNanos, long expected)
+            throws IOException {
+        write("proc/self/task/7/comm", "kvorum-raft");
+        write("proc/self/task/7/schedstat", "100 200 3");
+        var delays = new SystemCpuDelays(root);
+        assertThat(delays.read().get(0).nanos()).isEqualTo(200);
+
+        write("proc/self/task/7/schedstat", "100 900 4");
+        write("proc/self/stat", "7 (a b) S 1 7 7 0 -1 4194304 90 90 90 90 " + user + " " + system + " 90 90 20 0");
+        write("proc/thread-self/schedstat", "5 " + waitNanos + " 5");
+        assertThat(delays.read().get(0).nanos()).isEqualTo(expected);
     }
 
     @Test

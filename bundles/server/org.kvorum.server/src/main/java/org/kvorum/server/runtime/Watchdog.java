@@ -36,6 +36,9 @@ public final class Watchdog {
     /** A disk is touched in every fourth round. */
     private static final int DISK_ROUNDS = 4;
 
+    /** Compared with their limit, it is enough to wake the loops with long tasks every five seconds. */
+    private static final int LONG_TASK_ROUNDS = 10;
+
     private final EventLoop loop;
     private final Duration timeout;
 
@@ -86,7 +89,7 @@ public final class Watchdog {
      */
     public EventLoop watch(String name, EventLoop other) {
         var key = name + " " + loops.incrementAndGet();
-        watched.put(key, new Watched("the thread " + name, other, () -> {}, 1, LONG_TASK));
+        watched.put(key, new Watched("the thread " + name, other, () -> {}, LONG_TASK_ROUNDS, LONG_TASK));
         return new EventLoop() {
             @Override
             public boolean inLoop() {

@@ -194,7 +194,7 @@ public final class Plugins {
                     LOG.atError().setCause(e).log("failed to apply a plugin change; copy the jar again");
                 }
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(seen.equals(applied) ? 2 * POLL_MILLIS : POLL_MILLIS));
         }
     }
 
@@ -297,7 +297,7 @@ public final class Plugins {
         for (var directory : directories) {
             try {
                 var found = filesOf(directory);
-                if (replaced.test(directory)) {
+                if (!(found.isEmpty() && applied.isEmpty()) && replaced.test(directory)) {
                     throw new IOException("the installation was replaced, or its lib/build is unreadable");
                 }
                 for (var file : found) {

@@ -7,11 +7,14 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.kvorum.api.member.MemberHealth;
+import org.kvorum.api.transport.PeerClient;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.text.HostPort;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Sends the requests of a {@link TrainingRun}, one after the other. The field numbers are those of etcd's
  * {@code rpc.proto}.
  *
- * @param url a client URL of a member
+ * @param url a URL of a member
  * @param times how often requests are repeated
  */
 record TrainingClient(URI url, int times) {
@@ -80,6 +83,14 @@ record TrainingClient(URI url, int times) {
             calls.call("Maintenance/Status", message());
             calls.call("Cluster/MemberList", message());
         }
+    }
+
+    /** Sends health probes to a peer URL. They are most of the work of an idle cluster. */
+    void probe(PeerClient peers) throws IOException {
+        var sender = MemberHealth.unmeasured(1, 1, 1);
+        repeat(i -> peers.probe(url.toString(), sender, 1500, Duration.ofMinutes(1))
+                .toCompletableFuture()
+                .join());
     }
 
     /** Writes enough large values for each kind of long response. */

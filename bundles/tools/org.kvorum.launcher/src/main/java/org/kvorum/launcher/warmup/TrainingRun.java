@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.config.MemberDefinitions;
 import org.kvorum.launcher.framework.LifecycleListener;
 import org.kvorum.launcher.framework.Readiness;
@@ -168,7 +170,11 @@ public final class TrainingRun implements LifecycleListener {
     }
 
     private static MemberDefinitions members(BundleContext context) {
-        return context.getService(context.getServiceReference(MemberDefinitions.class));
+        return service(context, MemberDefinitions.class);
+    }
+
+    private static <T> T service(BundleContext context, Class<T> type) {
+        return context.getService(context.getServiceReference(type));
     }
 
     private TrainingClient client(BundleContext context, String member, URI url) throws InterruptedException {
@@ -191,6 +197,11 @@ public final class TrainingRun implements LifecycleListener {
         }
         for (int i = 0; i < names.size(); i++) {
             client(context, names.get(i), clientUrls.get(i)).putAndGet();
+        }
+        if (peerScheme.equals("http")) {
+            try (var peers = service(context, TransportFactory.class).openClient(service(context, Environment.class))) {
+                new TrainingClient(peerUrls.get(0), times).probe(peers);
+            }
         }
         names.forEach(members(context)::withdraw);
     }
