@@ -137,6 +137,41 @@ class ScriptTest {
         assertThat(ended.out()).startsWith("etcd Version: 3.7.5\nGit SHA: ");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0::/pod/member   | pod/member/cpu.max   | 25000 100000  | 1    | true
+            0::/pod/member   | pod/cpu.max          | 100000 100000 | 1    | true
+            0::/             | cpu.max              | 200000 100000 | 1    | false
+            0::/             | cpu.max              | max 100000    | 9999 | false
+            0::/             | cpu.weight           | 10            | 9999 | true
+            0::/             | cpu.weight           | 10            | 1    | false
+            0::/             | cpu.weight           | 100           | 9999 | false
+            2:cpu,cpuacct:/a | cpu/cpu.cfs_quota_us | 25000         | 1    | true
+            2:cpu:/          | cpu/cpu.cfs_quota_us | -1            | 1    | false
+            2:cpu:/a         | cpu/a/cpu.shares     | 256           | 9999 | true
+            2:cpuset:/a      | cpu/a/cpu.shares     | 256           | 9999 | false
+            """)
+    void findsOutWhetherThereIsLittleCpu(
+            String group, String file, String content, int running, boolean little, @TempDir Path root)
+            throws Exception {
+        var files = Map.of(
+                "proc/self/cgroup",
+                group,
+                "proc/loadavg",
+                "0.00 0.00 0.00 " + running + "/9999 1",
+                "sys/fs/cgroup/cpu/cpu.cfs_period_us",
+                "100000",
+                "sys/fs/cgroup/" + file,
+                content);
+        for (var each : files.entrySet()) {
+            Files.createDirectories(root.resolve(each.getKey()).getParent());
+            Files.writeString(root.resolve(each.getKey()), each.getValue() + "\n");
+        }
+        var script = "home=$PWD; . lib/java.sh; has_little_cpu \"$0\"";
+        assertThat(finish(start(Path.of("sh"), Map.of(), "-c", script, root.toString())))
+                .isEqualTo(new Ended(little ? 0 : 1, "", ""));
+    }
+
     @Test
     void helpListsEveryFlag() throws Exception {
         var ended = run(Map.of(), "--help");

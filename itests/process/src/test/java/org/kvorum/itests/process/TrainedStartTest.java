@@ -109,7 +109,9 @@ class TrainedStartTest {
     }
 
     private KvorumProcess startWith(String javaOptions) {
-        return KvorumProcess.start(directory, Map.of("KVORUM_JAVA_OPTS", javaOptions));
+        // also if this test has little CPU
+        var eager = " -XX:+IgnoreUnrecognizedVMOptions -XX:+AOTCompileEagerly";
+        return KvorumProcess.start(directory, Map.of("KVORUM_JAVA_OPTS", javaOptions + eager));
     }
 
     /** Returns the hot methods of this project, with their names as in the JVM's log. */
