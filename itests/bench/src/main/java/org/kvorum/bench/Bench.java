@@ -58,6 +58,7 @@ import picocli.CommandLine.HelpCommand;
             CompareCommands.Restart.class,
             CompareCommands.Memory.class,
             CompareCommands.AllocationOfRequests.class,
+            SmallCommand.class,
             CompareCommands.Loss.class,
             RepairCommand.class,
             BackupCommand.class,

@@ -169,6 +169,7 @@ final class CompareCommands {
             }
             Measurements measurements =
                     measure(new Comparison(new Rounds(servers, rounds()), members(), directory, loads(), narrator));
+            measurements.remark("File system: " + Machine.fileSystem(directory) + ".");
             // Not reached after an exception, so the servers' logs are kept.
             Files.delete(directory);
             progress.clear();

@@ -19,6 +19,17 @@ final class Machine {
                 + Runtime.version();
     }
 
+    /** Returns the type of a directory's file system. A journal changes the cost of an fsync. */
+    static String fileSystem(Path directory) throws IOException {
+        var store = Files.getFileStore(directory);
+        var device = Path.of(store.name());
+        if (!store.type().equals("ext4") || !Files.exists(device)) {
+            return store.type();
+        }
+        var task = first("/sys/fs/ext4/" + device.toRealPath().getFileName() + "/journal_task", "");
+        return task.isEmpty() ? "ext4" : task.equals("<none>") ? "ext4 without a journal" : "ext4 with a journal";
+    }
+
     private static String memory() {
         String kilobytes = after("/proc/meminfo", "MemTotal", "0 kB").replace(" kB", "");
         return Math.round(Long.parseLong(kilobytes) / 1024.0 / 1024.0) + " GB";

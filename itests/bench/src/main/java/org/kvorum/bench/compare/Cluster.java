@@ -75,6 +75,12 @@ public final class Cluster implements AutoCloseable {
         return new Cluster(kind.with(arguments), seats, directory, complaints);
     }
 
+    /** Returns a cluster with the same ports and data, whose members this command starts. It is not started. */
+    Cluster behind(List<String> launcher) {
+        return new Cluster(
+                kind, seats.stream().map(seat -> seat.at(seat.host(), launcher)).toList(), directory, complaints);
+    }
+
     /** Returns the directory for all its files. */
     Path directory() {
         return directory;

@@ -339,6 +339,15 @@ public final class Comparison {
         return measurements;
     }
 
+    /** Measures the costs of a small installation. */
+    public Measurements small(List<Small.Case> cases) throws IOException, InterruptedException {
+        Measurements measurements = new Measurements("what", List.of(Small.VALUE));
+        for (Small.Case each : cases) {
+            with(each.members, loads).eachTurn(cluster -> Small.run(each, cluster, measurements, narrator));
+        }
+        return measurements;
+    }
+
     /** Counts the bytes that each server allocates for a request. */
     public Measurements allocation(Allocation allocation) throws IOException, InterruptedException {
         Measurements measurements = allocation.measurements();

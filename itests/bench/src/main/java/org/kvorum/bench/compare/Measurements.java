@@ -71,7 +71,7 @@ public final class Measurements {
     }
 
     /** Adds a sentence that is shown below the table. */
-    void remark(String text) {
+    public void remark(String text) {
         remarks.add(text);
     }
 
