@@ -298,6 +298,7 @@ class ScriptTest {
         assertThat(caches.resolve("hot-methods")).hasContent("a/Put.often(La/Key;)[B\na/Start.often()V");
 
         var variables = new HashMap<>(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
+        variables.put("KVORUM_JAVA_OPTS", "-XX:+AOTCompileEagerly");
         assertThat(run(variables).out())
                 .contains("-XX:AOTCache=" + caches, "-Dkvorum.trained=" + caches)
                 .doesNotContain("SharedArchiveFile");

@@ -84,6 +84,9 @@ class CrashTest {
     /** Every writer also overwrites this key repeatedly. */
     private static final String OVERWRITTEN = "/last";
 
+    /** So that a kill often interrupts a commit. */
+    private static final String FREQUENT_COMMITS = "--backend-batch-interval=50ms";
+
     private final long seed = Long.getLong("kvorum.seed", System.nanoTime());
     private final Random random = new Random(seed);
 
@@ -109,6 +112,7 @@ class CrashTest {
                 ROUNDS_WITH_SMALL_SNAPSHOTS,
                 "--storage-engine",
                 engine,
+                FREQUENT_COMMITS,
                 "--snapshot-count",
                 "500",
                 "--max-wals",
@@ -122,6 +126,7 @@ class CrashTest {
                 ROUNDS_WITH_SMALL_SNAPSHOTS,
                 RocksDbPluginTest.install(directory),
                 "--storage-engine=rocksdb",
+                FREQUENT_COMMITS,
                 "--snapshot-count=500",
                 "--max-wals=2");
     }

@@ -31,6 +31,9 @@ public final class LogWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
     private static final Duration RECLAIM_INTERVAL = Duration.ofMillis(50);
 
+    /** Usually, the next entry syncs a commit index before this time. */
+    private static final Duration SYNC_DELAY = Duration.ofMillis(100);
+
     private final EventLoop loop;
     private final EventLoop background;
     private final Wal wal;
@@ -43,6 +46,9 @@ public final class LogWriter {
 
     private final ConcurrentLinkedQueue<Ready> incoming = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    /** The number of synced batches; loop only. */
+    private long syncs;
+
     /** The index of the newest saved snapshot; loop only. */
     private long savedIndex;
 
@@ -217,6 +223,9 @@ public final class LogWriter {
                 long start = ticker.nanos();
                 wal.sync();
                 slowDisk.synced(ticker.nanos() - start);
+                syncs++;
+            } else if (batch.stream().anyMatch(ready -> ready.hardState().isPresent())) {
+                syncLater(syncs);
             }
             failPoints.reach(FailPoint.RAFT_AFTER_SAVE);
             if (received) {
@@ -230,6 +239,19 @@ public final class LogWriter {
         slowDisk.writes().end();
         spans.forEach(span -> span.end(""));
         durable.accept(batch);
+    }
+
+    /**
+     * {@code --force-new-cluster} discards the entries after the commit index. So that index must survive a power
+     * failure without waiting for the next checkpoint of the store.
+     */
+    private void syncLater(long syncsBefore) {
+        loop.schedule(SYNC_DELAY, () -> {
+            if (syncs == syncsBefore) {
+                syncs++;
+                probe();
+            }
+        });
     }
 
     /** Begins the spans of the sampled requests in a batch. */

@@ -26,6 +26,7 @@ import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.StorageException;
+import org.slf4j.LoggerFactory;
 
 /** Inspects and maintains the data of members that do not run, with the parts of a running one. */
 public record Maintenance(MemberParts parts) implements OfflineMaintenance {
@@ -125,6 +126,14 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
                 if (!stopped.files().engine().durable()) {
                     stopped.requireContinued(state.backend());
                     applyCommitted(stopped.log(), state);
+                } else if (needsLog && state.index() < stopped.log().hardState().commit()) {
+                    LoggerFactory.getLogger(Maintenance.class)
+                            .atWarn()
+                            .addKeyValue("consistent-index", state.index())
+                            .addKeyValue(
+                                    "commit-index", stopped.log().hardState().commit())
+                            .log(
+                                    "the last log entries are only in the WAL; to include them, start and stop the member first");
                 }
                 return work.on(state);
             }

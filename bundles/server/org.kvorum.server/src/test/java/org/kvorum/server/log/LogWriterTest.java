@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
@@ -29,6 +31,7 @@ import org.slf4j.helpers.NOPLogger;
 /** The loop of the log does no work that can wait. */
 final class LogWriterTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<Runnable> timers = new ArrayList<>();
     private final List<String> calls = new ArrayList<>();
     private final MemoryLog log = new MemoryLog();
     private final Simulation background = new Simulation(1);
@@ -57,6 +60,10 @@ final class LogWriterTest {
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (it, method, arguments) -> {
                     if (method.getName().equals("execute")) {
                         tasks.add((Runnable) arguments[0]);
+                    } else if (method.getName().equals("schedule")) {
+                        timers.add((Runnable) arguments[1]);
+                    } else if (method.getName().equals("inLoop")) {
+                        return true;
                     } else {
                         calls.add(method.getName());
                     }
@@ -98,6 +105,21 @@ final class LogWriterTest {
         assertThat(raft.propose(List.of(Bytes.utf8("a")))).isNotNull();
         assertThat(step()).containsSubsequence("append", "sync");
         assertThat(raft.hasReady()).as("a new commit index").isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCommitIndexIsSyncedSoonUnlessAnEntryFollows(boolean follows) {
+        commitAnEntry();
+        step();
+        writer.flush();
+        assertThat(run()).containsExactly("append");
+        if (follows) {
+            raft.propose(List.of(Bytes.utf8("b")));
+            step();
+        }
+        tasks.addAll(timers);
+        assertThat(run()).isEqualTo(follows ? List.of() : List.of("sync"));
     }
 
     @Test
