@@ -13,7 +13,7 @@ public final class BatchPacer {
     private static final long LONG_NANOS = Duration.ofMillis(5).toNanos();
 
     /** The estimate falls at once, but rises only by this part of a difference, because load also delays responses. */
-    private static final int RISE_DIVISOR = 16;
+    private static final int RISE_DIVISOR = 256;
 
     private final EventLoop loop;
     private final Ticker ticker;
@@ -66,6 +66,7 @@ public final class BatchPacer {
     /** Records the response to the batch that was sent at this time. */
     public void responded(long sinceNanos) {
         long nanos = ticker.nanos() - sinceNanos;
-        roundTripNanos = Math.min(nanos, roundTripNanos + (nanos - roundTripNanos) / RISE_DIVISOR);
+        roundTripNanos =
+                roundTripNanos == 0 ? nanos : Math.min(nanos, roundTripNanos + (nanos - roundTripNanos) / RISE_DIVISOR);
     }
 }
