@@ -84,7 +84,7 @@
     <jagged.version>1.0.0</jagged.version>
     <aws.version>2.59.7</aws.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <kotlin.version>1.9.25</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <kotlin.logging.version>1.7.9</kotlin.logging.version>
     <nimbus.version>10.10</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -342,11 +342,6 @@
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>${kotlin.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jetbrains.kotlin</groupId>
-        <artifactId>kotlin-stdlib-common</artifactId>
         <version>${kotlin.version}</version>
       </dependency>
       <dependency>
