@@ -15,9 +15,17 @@
       <directory>${kvorum.deb}</directory>
       <outputDirectory>/</outputDirectory>
       <excludes>
+        <exclude>etc/kvorum/*.env</exclude>
         <exclude>usr/share/kvorum/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- It may contain credentials. systemd reads it as root. -->
+    <fileSet>
+      <directory>${kvorum.deb}/etc/kvorum</directory>
+      <outputDirectory>etc/kvorum</outputDirectory>
+      <fileMode>0600</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>

@@ -82,12 +82,14 @@ final class ArchivesTest {
     }
 
     @Test
-    void onlyProgramsMayBeRun() {
+    void onlyProgramsMayBeRunAndOnlyRootReadsTheSettings() {
         for (var entries : List.of(archive, laidDown)) {
-            assertThat(entries).filteredOn(entry -> entry.target().isEmpty()).allSatisfy(entry -> assertThat(
-                            entry.permissions())
-                    .as("%s", entry)
-                    .isEqualTo(entry.isDirectory() || entry.name().contains("/bin/") ? "rwxr-xr-x" : "rw-r--r--"));
+            assertThat(entries).filteredOn(entry -> entry.target().isEmpty()).allSatisfy(entry -> {
+                var ofData = entry.name().startsWith("./etc/") ? "rw-------" : "rw-r--r--";
+                assertThat(entry.permissions())
+                        .as("%s", entry)
+                        .isEqualTo(entry.isDirectory() || entry.name().contains("/bin/") ? "rwxr-xr-x" : ofData);
+            });
         }
     }
 
@@ -124,6 +126,9 @@ final class ArchivesTest {
             assertThat(new String(contentOf(laidDown, "/usr/lib/systemd/system/" + unit), StandardCharsets.UTF_8))
                     .contains("ExecStart=/usr/bin/kvorum\n", "User=kvorum\n", "EnvironmentFile=", "/etc/kvorum/")
                     .contains("StateDirectory=", "KVORUM_CACHE_DIR=/var/cache/", "ETCD_SHELL_SOCKET=true\n")
+                    // all that a dynamic user implies
+                    .contains("\nProtectSystem=strict\n", "\nProtectHome=read-only\n", "\nPrivateTmp=yes\n")
+                    .contains("\nNoNewPrivileges=yes\n", "\nRestrictSUIDSGID=yes\n", "\nRemoveIPC=yes\n")
                     .doesNotContain("DynamicUser", "/opt/", "/etc/default", "create-caches", "ETCD_AUTO_REPAIR");
         }
         assertThat(text("conffiles")).isEqualTo("/etc/kvorum/kvorum.env\n");
@@ -133,7 +138,7 @@ final class ArchivesTest {
     @Test
     void packageCreatesTheJvmCachesAtInstallationAndForANewJdk() {
         assertThat(laidDown).noneMatch(entry -> entry.name().contains("/lib/cache"));
-        assertThat(text("postinst")).contains("kvorum create-caches", "triggered");
+        assertThat(text("postinst")).contains("kvorum create-caches", "triggered", "--reuid kvorum-training");
         assertThat(text("triggers")).contains("interest-noawait /usr/lib/jvm");
     }
 
@@ -147,7 +152,8 @@ final class ArchivesTest {
     void packageAsksForAJavaAndMakesItsUser() {
         assertThat(text("control"))
                 .contains("Package: kvorum\n", "Architecture: all\n")
-                .containsPattern("Depends: adduser, openjdk-17-jre-headless \\| .*java-runtime-headless \\(>= 17\\)\n")
+                .contains("Depends: adduser, iproute2, mount, openjdk-17-jre-headless | ")
+                .containsPattern("Depends: .* \\| .*java-runtime-headless \\(>= 17\\)\n")
                 .containsPattern("Version: [0-9][^-\n]*\n");
         assertThat(text("postinst")).startsWith("#!/bin/sh\n").contains("adduser --quiet --system");
         for (var script : List.of("postinst", "prerm", "postrm")) {
