@@ -52,8 +52,9 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <resolve.failOnChanges>true</resolve.failOnChanges>
     <kvorum.root>${maven.multiModuleProjectDirectory}</kvorum.root>
-    <!-- where the project lives in public; every manifest and package says so -->
-    <kvorum.url>https://kvorum.org</kvorum.url>
+    <!-- For every manifest and package. The publisher sets these: see docs/internals/releasing.md. -->
+    <kvorum.url>https://kvorum.invalid</kvorum.url>
+    <kvorum.email>developers@kvorum.invalid</kvorum.email>
     <kvorum.scm>scm:git:${kvorum.url}</kvorum.scm>
 
     <bnd.version>7.3.0</bnd.version>

@@ -495,7 +495,11 @@
                   </filterchain>
                 </copy>
                 <copy file="${project.basedir}/deb/kvorum.env" todir="${kvorum.deb}/etc/kvorum"/>
-                <copy file="${project.basedir}/deb/copyright" todir="${kvorum.deb}/usr/share/doc/kvorum"/>
+                <copy file="${project.basedir}/deb/copyright" todir="${kvorum.deb}/usr/share/doc/kvorum">
+                  <filterset>
+                    <filter token="URL" value="${kvorum.url}"/>
+                  </filterset>
+                </copy>
                 <!-- the same format in which the plugin writes the versions of snapshots and release candidates -->
                 <loadresource property="kvorum.deb.version">
                   <propertyresource name="project.version"/>
@@ -508,6 +512,7 @@
                 <copy file="${project.basedir}/deb/changelog" todir="${project.build.directory}/filtered">
                   <filterset>
                     <filter token="VERSION" value="${kvorum.deb.version}"/>
+                    <filter token="EMAIL" value="${kvorum.email}"/>
                   </filterset>
                 </copy>
                 <gzip src="${project.build.directory}/filtered/changelog" destfile="${kvorum.deb}/usr/share/doc/kvorum/changelog.gz"/>

@@ -40,9 +40,19 @@ final class WritingTest {
     private static final Pattern NAME =
             Pattern.compile("\\b(org\\.kvorum(?:\\.[a-z0-9]+)+|[A-Z][a-z0-9]+(?:[A-Z][a-z0-9]+)+)\\b");
 
+    /** The host of a URL or an email address, a domain with our name, or an account with our name on any host. */
+    private static final Pattern ADDRESS = Pattern.compile("(?i)((?:(?<=://|\\w@)(?:[\\w-]+\\.)+[a-z]{2,}"
+            + "|\\bkvorum\\.(?:org|com|net|io|dev|app)|\\b\\w++\\.(?:org|com|io)[/:]kvorum)(?![\\w-]|\\.\\w))");
+
+    /** Names that nobody can register, names of systemd units, and the sites of other projects. */
+    private static final Pattern KNOWN_ADDRESS = Pattern.compile("(.*\\.)?(invalid|example|example\\.(org|com).*|test"
+            + "|localhost|local|internal|svc|service|etcd\\.io|k8s\\.io|ubuntu\\.com"
+            + "|(age-encryption|apache|debian|json-schema|osgi|semver|w3)\\.org)");
+
+    private static final Pattern PUBLISHER = Pattern.compile("<kvorum\\.(?:url|email)>([^<]+)<");
+
     /** Names of other programs that only the pages use. */
-    private static final Set<String> FOREIGN = Set.of(
-            "TasksMax", "EtcdClusterExtension", "SystemCallFilter", "NoNewPrivileges", "ProtectHome", "PrivateTmp");
+    private static final Set<String> FOREIGN = Set.of("TasksMax", "EtcdClusterExtension", "SystemCallFilter");
 
     private static final Map<Path, String> PAGES = new TreeMap<>();
     private static final Map<Path, String> SOURCES = new TreeMap<>();
@@ -136,6 +146,21 @@ final class WritingTest {
                 .filter(name -> !known.contains(name))
                 .forEach(name -> unknown.add(page + ": " + name)));
         assertThat(unknown).as("names that only the pages have").isEmpty();
+    }
+
+    /** Anyone could register such an address, and would get our users and their reports of vulnerabilities. */
+    @Test
+    void noAddressIsInvented() {
+        var owned = found(PUBLISHER, Objects.requireNonNull(SOURCES.get(Path.of("pom.xml"))))
+                .toList();
+        var texts = new TreeMap<>(SOURCES);
+        texts.keySet().removeIf(file -> file.toString().matches(".*src.test.*"));
+        texts.putAll(PAGES);
+        var unknown = new ArrayList<String>();
+        texts.forEach((file, text) -> found(ADDRESS, owned.stream().reduce(text, (rest, own) -> rest.replace(own, "")))
+                .filter(KNOWN_ADDRESS.asMatchPredicate().negate())
+                .forEach(address -> unknown.add(file + ": " + address)));
+        assertThat(unknown).as("addresses that the publisher may not own").isEmpty();
     }
 
     private static String prose(String page) {

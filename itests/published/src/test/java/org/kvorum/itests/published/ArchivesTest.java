@@ -154,6 +154,8 @@ final class ArchivesTest {
                 .contains("Package: kvorum\n", "Architecture: all\n")
                 .contains("Depends: adduser, iproute2, mount, openjdk-17-jre-headless | ")
                 .containsPattern("Depends: .* \\| .*java-runtime-headless \\(>= 17\\)\n")
+                .containsPattern("Maintainer: .* <.+@.+>\n")
+                .contains("Homepage: https://")
                 .containsPattern("Version: [0-9][^-\n]*\n");
         assertThat(text("postinst")).startsWith("#!/bin/sh\n").contains("adduser --quiet --system");
         for (var script : List.of("postinst", "prerm", "postrm")) {

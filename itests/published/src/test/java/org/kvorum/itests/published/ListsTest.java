@@ -44,7 +44,8 @@ final class ListsTest {
         var pom = Files.readString(BuiltBundle.ROOT.resolve("bom/target/kvorum-bom.pom"));
         assertThat(pom)
                 .doesNotContain("<parent>", "<properties>", "<build>", "${")
-                .contains("<licenses>", "<url>https://kvorum.org</url>\n  </scm>", "<developers>");
+                .contains("<licenses>", "<developers>")
+                .containsPattern("<url>https://[^<]+</url>\n  </scm>");
         assertThat(Pattern.compile("<groupId>([^<]+)</groupId>\\s*<artifactId>([^<]+)</artifactId>")
                         .matcher(pom)
                         .results()
