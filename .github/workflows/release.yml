@@ -14,13 +14,15 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
 
-  upgrade:
-    uses: ./.github/workflows/upgrade.yml
+  gate:
+    uses: ./.github/workflows/gate.yml
 
-  release:
-    needs: [test, upgrade]
+  build:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    # Another job could replace an artifact, but not an output.
+    outputs:
+      sums: ${{ steps.sums.outputs.sums }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -40,29 +42,99 @@ jobs:
             25
             17
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user
-      - name: Import the signing key
+      - env:
+          KVORUM_ARM64_JAVA_HOME: ${{ steps.arm64.outputs.path }}
+        run: KVORUM_JAVA_HOME="$JAVA_HOME_25_X64" distro/release --output staged "${GITHUB_REF_NAME#v}"
+      - id: sums
+        run: echo "sums=$(base64 -w 0 staged/SHA256SUMS)" >>"$GITHUB_OUTPUT"
+      - run: distro/image/test-arm64 staged/kvorum-*-image-arm64.tar staged/kvorum-*-rocksdb.jar
+      - uses: actions/upload-artifact@v4
+        with:
+          name: unsigned
+          path: |
+            staged/kvorum*
+            staged/SHA256SUMS
+          if-no-files-found: error
+
+  rebuild:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    outputs:
+      sums: ${{ steps.sums.outputs.sums }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: distro/release --output staged "${GITHUB_REF_NAME#v}"
+      - id: sums
+        run: echo "sums=$(base64 -w 0 staged/SHA256SUMS)" >>"$GITHUB_OUTPUT"
+
+  scan:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - run: go install github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.2.2
+      - uses: actions/download-artifact@v4
+        with:
+          name: unsigned
+          path: staged
+      - run: distro/scan staged/kvorum-*.cdx.json
+
+  # The only job with secrets. It must run neither Maven nor anything that was built, and must restore no cache.
+  sign:
+    needs: [test, gate, build, rebuild, scan]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    environment: release
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          sparse-checkout: /distro/sign
+          sparse-checkout-cone-mode: false
+      - uses: actions/download-artifact@v4
+        with:
+          name: unsigned
+          path: staged
+      - name: Check that both builds gave these files
+        env:
+          FIRST: ${{ needs.build.outputs.sums }}
+          SECOND: ${{ needs.rebuild.outputs.sums }}
+        run: |
+          base64 -d <<<"$FIRST" | diff staged/SHA256SUMS -
+          images='-image-(amd64|arm64)\.tar$'
+          base64 -d <<<"$SECOND" | grep -Ev -- "$images" | diff <(grep -Ev -- "$images" staged/SHA256SUMS) -
+      - name: Sign
         env:
           GPG_KEY: ${{ secrets.GPG_KEY }}
+          KVORUM_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
         run: |
           if [ -z "$GPG_KEY" ]; then
             echo '::error::A release must be signed. Set the secret GPG_KEY; see docs/internals/releasing.md.'
             exit 1
           fi
+          GNUPGHOME=$(mktemp -d)
+          export GNUPGHOME
+          trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
           printf '%s\n' "$GPG_KEY" | gpg --batch --import
-          gpg --list-secret-keys --with-colons | awk -F: '$1 == "fpr" { print "KEY=" $10; exit }' >>"$GITHUB_ENV"
-      - env:
-          KVORUM_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
-          KVORUM_ARM64_JAVA_HOME: ${{ steps.arm64.outputs.path }}
-        run: KVORUM_JAVA_HOME="$JAVA_HOME_25_X64" distro/release --sign "$KEY" --output staged "${GITHUB_REF_NAME#v}"
-      - name: Check that a second build gives the same files
-        run: |
-          distro/release --output again "${GITHUB_REF_NAME#v}"
-          diff -rq -x '*.asc' -x '*-maven.zip' -x '*-image-*' -x SHA256SUMS staged again
-      - run: distro/image/test-arm64 staged/kvorum-*-image-arm64.tar staged/kvorum-*-rocksdb.jar
+          distro/sign "$(gpg --list-secret-keys --with-colons | awk -F: '$1 == "fpr" { print $10; exit }')" staged
       - uses: actions/upload-artifact@v4
         with:
           name: kvorum-${{ github.ref_name }}
           path: |
             staged/kvorum*
-            staged/SHA256SUMS*
+            staged/SHA256SUMS
+            staged/SHA256SUMS.asc
           if-no-files-found: error
