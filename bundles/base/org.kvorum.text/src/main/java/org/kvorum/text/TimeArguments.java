@@ -1,50 +1,90 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.text;
 
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.format.DateTimeParseException;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Parses points in time in command-line arguments. */
+/** Parses the points in time that users enter. */
 public final class TimeArguments {
-    private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}");
-    private static final Pattern ZONE = Pattern.compile("(Z|[+-][0-9]{2}:[0-9]{2})$");
+    private static final Pattern TIME = Pattern.compile("(?<date>.{5,16}?)[T ]"
+            + "(?<clock>(?:\\d\\d:\\d\\d:\\d\\d|\\d{6})(?:[.,](?<fraction>\\d{1,9}))?|\\d\\d:\\d\\d)(?<half> [AP]M|)"
+            + "(?<year> \\d{4}|) ?(?<offset>[+-]\\d\\d(?::?\\d\\d)?|) ?(?<name>Z|[A-Z]{3,5}|)(?<lateYear> \\d{4}|)");
+    private static final DateTimeFormatter DATE = strict("[EEE[,] ][uuuu-MM-dd][uuuuMMdd][MMM d uuuu][d MMM uuuu]");
+    private static final DateTimeFormatter CLOCK = strict("[hh:mm[:ss] a][HH:mm[:ss]][HHmmss]");
+    private static final Pattern DAYS = Pattern.compile("(?<![\\d.])(\\d{1,6})([dw])");
 
     private TimeArguments() {}
 
     /**
-     * Reads an RFC 3339 time, in which the seconds and the zone may be missing and a space may replace the {@code T}.
-     * Or reads how long ago it was, in the notation of {@link GoDuration}: {@code 10m}, {@code -10m} and {@code 10m
-     * ago} are the same.
+     * Reads a time as ISO 8601, RFC 5322, {@code date}, Git, systemd, Go or PostgreSQL write it, or {@code @} and Unix
+     * seconds. Or reads how long ago it was: {@code 36h}, {@code -1d12h} and {@code 1 day 12h ago} are the same.
      *
-     * @param zone the time zone to use if the text has none
-     * @throws IllegalArgumentException if the text is neither; the message shows both forms
+     * @param zone the time zone to use if the text has none; {@code null} if it is unknown
+     * @throws IllegalArgumentException if the text is neither, or does not identify one point in time
      */
-    public static Instant parse(String text, Instant now, ZoneId zone) {
+    public static Instant parse(String text, Instant now, @Nullable ZoneId zone) {
+        var plain = text.strip().replaceAll(" +", " ");
+        var time = TIME.matcher(plain.toUpperCase(Locale.ROOT));
         try {
-            if (!DATE.matcher(text).lookingAt()) {
-                return now.minus(ago(text));
+            if (plain.matches("@\\d{1,10}(\\.\\d{1,9})?")) {
+                return Instant.EPOCH.plus(Duration.parse("PT" + plain.substring(1) + "S"));
             }
-            var time = text.replace(' ', 'T').toUpperCase(Locale.ROOT);
-            return ZONE.matcher(time).find()
-                    ? OffsetDateTime.parse(time).toInstant()
-                    : LocalDateTime.parse(time).atZone(zone).toInstant();
-        } catch (DateTimeParseException | IllegalArgumentException e) {
+            if (!time.matches()) {
+                return now.minus(ago(plain));
+            }
+            var local = LocalDate.parse(time.group("date") + time.group("year") + time.group("lateYear"), DATE)
+                    .atTime(LocalTime.parse(time.group("clock").replaceFirst("[.,].*", "") + time.group("half"), CLOCK))
+                    .plus(Duration.parse("PT0." + Objects.toString(time.group("fraction"), "0") + "S"));
+            var offsets = offsets(local, time.group("offset"), time.group("name"), zone);
+            if (offsets.size() == 1) {
+                return local.toInstant(offsets.get(0));
+            }
+        } catch (DateTimeException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "\"" + text + "\" is neither a time, such as 2026-03-01T14:05:00Z, nor a duration, such as 10m", e);
         }
+        throw new IllegalArgumentException(
+                "the UTC offset of \"" + text + "\" is ambiguous; specify it as a number, such as +01:00");
+    }
+
+    /** An abbreviation such as CST has several meanings. Daylight saving time repeats and skips local times. */
+    private static List<ZoneOffset> offsets(LocalDateTime local, String offset, String name, @Nullable ZoneId zone) {
+        if (name.matches("Z|UTC|GMT")) {
+            return offset.matches("[-+:0]*") ? List.of(ZoneOffset.UTC) : List.of();
+        }
+        if (!offset.isEmpty()) {
+            return List.of(ZoneOffset.of(offset));
+        }
+        return name.isEmpty() && zone != null ? zone.getRules().getValidOffsets(local) : List.of();
+    }
+
+    private static DateTimeFormatter strict(String pattern) {
+        var format = new DateTimeFormatterBuilder().parseCaseInsensitive().appendPattern(pattern);
+        return format.toFormatter(Locale.US).withResolverStyle(ResolverStyle.STRICT);
     }
 
     private static Duration ago(String text) {
-        var duration = text.replaceFirst("^-", "").replaceFirst(" ago$", "");
+        var duration = text.replaceAll("^-| ago$|(?<=\\d) (?=[a-z])|(?<=[a-z]) (?=\\d)", "")
+                .replaceAll("(?<=\\d)(?=(.))(?:sec|second|min|minute|hour|day|week)s?(?![a-z])", "$1");
         if (duration.startsWith("+") || duration.startsWith("-")) {
             throw new IllegalArgumentException("the duration is negative");
         }
-        return GoDuration.parse(duration);
+        return GoDuration.parse(DAYS.matcher(duration)
+                .replaceAll(
+                        part -> (Long.parseLong(part.group(1)) * (part.group(2).equals("d") ? 24 : 168)) + "h"));
     }
 }

@@ -2,7 +2,7 @@
 package org.kvorum.console.keys;
 
 import java.time.Duration;
-import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -37,6 +37,7 @@ import org.kvorum.console.request.ConsoleServices;
 import org.kvorum.console.request.Query;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.Json;
+import org.kvorum.text.TimeArguments;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,14 +107,24 @@ public final class UndoAction implements AutoCloseable {
         });
     }
 
-    private static RecoveryTarget target(Query query) {
-        boolean byTime = !query.text("time").isEmpty();
-        long number = query.number(byTime ? "time" : "revision");
-        if (number < 1 || (byTime && !query.text("revision").isEmpty())) {
+    private RecoveryTarget target(Query query) {
+        var time = query.text("time");
+        if (time.isEmpty()
+                ? query.number("revision") < 1
+                : !query.text("revision").isEmpty()) {
             throw new ConsoleException(
                     ConsoleException.BAD_REQUEST, "Enter either a time, or a revision of at least 1.");
         }
-        return byTime ? new RecoveryTarget.Time(Instant.ofEpochMilli(number)) : new RecoveryTarget.Revision(number);
+        if (time.isEmpty()) {
+            return new RecoveryTarget.Revision(query.number("revision"));
+        }
+        var zone = ZoneId.getAvailableZoneIds().contains(query.text("zone")) ? ZoneId.of(query.text("zone")) : null;
+        try {
+            return new RecoveryTarget.Time(
+                    TimeArguments.parse(time, environment.clock().instant(), zone));
+        } catch (IllegalArgumentException e) {
+            throw new ConsoleException(ConsoleException.BAD_REQUEST, "Invalid time: " + e.getMessage() + ".");
+        }
     }
 
     private synchronized CompletableFuture<Json> start(Caller caller, Function<BlockingRpc, Json> step) {

@@ -2,8 +2,7 @@
 import {html} from 'lit';
 import {address} from './address.js';
 import {action, encodeForUrl, nameOf, read} from './api.js';
-import {state} from './state.js';
-import {Part, ask, badge, count, empty, fieldsOf, keyLink, notice, number, panel, table, time} from './ui.js';
+import {Part, ask, badge, count, empty, fieldsOf, keyLink, notice, number, panel, table} from './ui.js';
 
 const ACTIONS = {
   restore: ['good', 'Will be restored'],
@@ -21,23 +20,10 @@ const planned = ({restored, reverted, deleted, skipped}) =>
 const summary = ({restored, reverted, deleted, skipped}) =>
   `${number(restored)} restored, ${number(reverted)} reverted, ${number(deleted)} deleted, ${number(skipped)} skipped`;
 
-const MILLIS = {s: 1000, m: 60_000, h: 3_600_000};
-
-/** Reads a revision, an age such as 10m, or a time. */
-function targetOf(text) {
-  const age = /^(\d+) ?([smh])$/.exec(text);
-  if (age) {
-    return {time: (state.health?.now ?? Date.now()) - age[1] * MILLIS[age[2]]};
-  }
-  if (/^[\d,]+$/.test(text)) {
-    return {revision: text.replaceAll(',', '')};
-  }
-  const millis = /^\d{4}-\d\d-\d\d[ T]\d/.test(text) && Date.parse(text.replace(' ', 'T'));
-  if (!millis) {
-    throw new Error(`Enter a revision, an age such as 10m, or a time such as ${time(Date.now())}.`);
-  }
-  return {time: millis};
-}
+/** A number is a revision. The member parses a time or an age. */
+const targetOf = text => /^[\d,]+$/.test(text)
+  ? {revision: text.replaceAll(',', '')}
+  : {time: text, zone: Intl.DateTimeFormat().resolvedOptions().timeZone};
 
 /** Reverts the keys with a prefix to a point in time. It writes only what its preview has shown. */
 class Undo extends Part {

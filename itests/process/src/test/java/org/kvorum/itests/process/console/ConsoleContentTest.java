@@ -26,6 +26,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -387,7 +389,10 @@ final class ConsoleContentTest {
         put("undo/created", "wrong", 0);
         var corrupt = contents("undo/");
 
-        var preview = root.ask(undo("undo/", "time=" + time));
+        var preview = root.ask(undo(
+                "undo/",
+                "zone=Asia/Tokyo&time="
+                        + LocalDateTime.ofInstant(Instant.ofEpochMilli(time), ZoneId.of("Asia/Tokyo"))));
         assertThat(fields(preview, "revision", "source")).isEqualTo(good + " history");
         assertThat(counts(preview)).isEqualTo("1 2 1 1 -");
         assertThat(changes(preview))
@@ -444,9 +449,9 @@ final class ConsoleContentTest {
     void anUndoThatCannotBeMadeSaysWhy() throws Exception {
         assertThat(fields(root.ask(undo("a", "revision=999999999")), "refused", "plan"))
                 .isEqualTo("This revision does not exist yet. -");
-        assertThat(fields(root.ask(undo("a", "time=" + (System.currentTimeMillis() + 3_600_000))), "refused"))
+        assertThat(fields(root.ask(undo("a", "time=" + Instant.now().plusSeconds(3600))), "refused"))
                 .contains("is in the future");
-        assertThat(fields(root.ask(undo("a", "time=1000")), "refused"))
+        assertThat(fields(root.ask(undo("a", "time=1d")), "refused"))
                 .contains("backup")
                 .doesNotContain("etcdserver", "rpc error");
     }
@@ -521,7 +526,11 @@ final class ConsoleContentTest {
                 .isEqualTo(objects(source, "snapshots").stream()
                         .map(snapshot -> position(snapshot.get("at")) + " " + fields(snapshot, "sizeBytes"))
                         .toList());
-        var oldest = undo("old/", "time=" + fields(backups.getAsJsonObject("history"), "from"));
+        var oldest = undo(
+                "old/",
+                "time="
+                        + Instant.ofEpochMilli(
+                                backups.getAsJsonObject("history").get("from").getAsLong()));
         assertThat(fields(root.ask(oldest), "revision", "source")).isEqualTo(last + " history");
 
         var preview = root.ask(undo("old/", "revision=" + (last - 1)));
