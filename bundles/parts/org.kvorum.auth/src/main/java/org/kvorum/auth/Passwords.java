@@ -5,6 +5,7 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +13,7 @@ import java.util.random.RandomGenerator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.AuthStore;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -53,8 +55,12 @@ final class Passwords {
                 && MessageDigest.isEqual(known.fastHash.toByteArray(), fastHash)) {
             return true;
         }
+        // As in etcd, only new passwords have a length limit. Older versions accepted longer ones, and hashed the
+        // start.
+        var bytes = utf8(password);
+        var significant = Arrays.copyOf(bytes, Math.min(bytes.length, AuthStore.PASSWORD_BYTES_MAX));
         boolean correct = !user.password().isEmpty()
-                && BCrypt.verifyer().verify(utf8(password), user.password().toByteArray()).verified;
+                && BCrypt.verifyer().verify(significant, user.password().toByteArray()).verified;
         if (correct) {
             verified.put(user.name(), new Verified(user.password(), Bytes.wrap(fastHash)));
         }

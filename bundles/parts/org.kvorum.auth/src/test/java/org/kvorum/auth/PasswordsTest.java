@@ -31,6 +31,18 @@ final class PasswordsTest {
     }
 
     @Test
+    void loginComparesTheFirst72Bytes() {
+        for (int length = 70; length <= 72; length++) {
+            var password = "ä".repeat(30) + "x".repeat(length - 60);
+            var user = user(Bytes.wrap(Base64.getDecoder().decode(passwords.hash(password))));
+            for (var rest : List.of("y", "€", "y".repeat(8), "y".repeat(1000))) {
+                assertThat(passwords.matches(user, password + rest)).isEqualTo(length == 72);
+                assertThat(passwords.matches(user, rest + password)).isFalse();
+            }
+        }
+    }
+
+    @Test
     void makesHashesOfTheSameKind() {
         var hash = Bytes.wrap(Base64.getDecoder().decode(passwords.hash("secret")));
         assertThat(hash.toStringUtf8()).startsWith("$2a$04$").hasSize(60);
