@@ -5,9 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.CodedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +37,8 @@ import org.kvorum.tls.TestCertificates;
 @Needs(Program.ETCD)
 class WarningsTest {
     private final List<MixedMember> members = new ArrayList<>();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @TempDir
     Path directory;
@@ -50,6 +60,72 @@ class WarningsTest {
         assertSame(etcd, kvorum, "failed to publish local member to cluster through raft");
         // Bitnami's start script waits for this text
         assertThat(kvorum.lines()).anyMatch(line -> line.contains("\"error\":\"cluster ID mismatch\""));
+    }
+
+    @Test
+    void rejectedPeerRequests() throws Exception {
+        var etcd = member(Kind.ETCD, "http");
+        var kvorum = member(Kind.KVORUM, "http");
+        start("--strict-reconfig-check=false");
+        long removed = Waiting.until(
+                "a learner is added", () -> etcd.admin().addMember("http://127.0.0.1:1", true), added -> true);
+        etcd.admin().removeMember(removed);
+        for (var member : members) {
+            line(member, "removed member", "");
+            var peer = member.equals(etcd) ? kvorum : etcd;
+            for (var from : List.of("who", "1", Long.toHexString(removed), Long.toHexString(peer.id()))) {
+                request(member, "/raft/stream/message/" + from, "3.7.0", new byte[0]);
+            }
+            request(member, "/raft", "2.0.0", heartbeat(1));
+            for (var body : List.of(new byte[] {-1}, heartbeat(1), heartbeat(removed))) {
+                request(member, "/raft", "3.7.0", body);
+                var framed = ByteBuffer.allocate(Long.BYTES + body.length)
+                        .putLong(body.length)
+                        .put(body);
+                request(member, "/raft/snapshot", "3.7.0", framed.array());
+            }
+        }
+        // Bitnami's start script waits for the first one
+        for (var message : List.of(
+                "ignored streaming request; ID mismatch",
+                "failed to parse path into ID",
+                "failed to find remote peer in cluster",
+                "rejected stream from remote peer because it was removed",
+                "failed version compatibility check",
+                "failed to unmarshal Raft message",
+                "rejected Raft message to mismatch member",
+                "rejected Raft message from removed member",
+                "failed to decode Raft message",
+                "unexpected Raft message type")) {
+            assertSameFields(etcd, kvorum, message, "");
+        }
+    }
+
+    /** Returns a heartbeat of term 1 to the member 2, which does not exist. */
+    private static byte[] heartbeat(long from) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        var out = CodedOutputStream.newInstance(bytes);
+        long[] fields = {8, 2, from, 1};
+        for (int i = 0; i < fields.length; i++) {
+            out.writeUInt64(i + 1, fields[i]);
+        }
+        out.flush();
+        return bytes.toByteArray();
+    }
+
+    private void request(MixedMember member, String path, String version, byte[] body) throws Exception {
+        var url = URI.create(member.peerUrl());
+        var listed = http.send(HttpRequest.newBuilder(url.resolve("/members")).build(), BodyHandlers.discarding());
+        var request = HttpRequest.newBuilder(url.resolve(path))
+                .header(
+                        "X-Etcd-Cluster-ID",
+                        listed.headers().firstValue("X-Etcd-Cluster-ID").orElseThrow())
+                .headers("X-Server-Version", version, "X-Min-Cluster-Version", "3.0.0", "X-Raft-To", "2")
+                .method(body.length == 0 ? "GET" : "POST", BodyPublishers.ofByteArray(body));
+        // etcd aborts some of these responses after their headers
+        var response = http.send(request.build(), BodyHandlers.ofInputStream());
+        response.body().close();
+        assertThat(response.statusCode()).isGreaterThanOrEqualTo(400);
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.kvorum.transport.net.ResumeMessage;
 import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** Handles messages, streams and snapshots. The checks are in the same order as in etcd. */
 final class RaftEndpoints {
@@ -57,10 +58,10 @@ final class RaftEndpoints {
             return HttpBody.IGNORED;
         }
         introduce(exchange);
-        return HttpBody.whole(
-                MESSAGE_BYTES_MAX,
-                body -> post(exchange, body),
-                reason -> respond(exchange, 400, "error reading raft message"));
+        return HttpBody.whole(MESSAGE_BYTES_MAX, body -> post(exchange, body), reason -> {
+            warning().addKeyValue("error", reason).log("failed to read Raft message");
+            respond(exchange, 400, "error reading raft message");
+        });
     }
 
     private void post(HttpExchange exchange, Bytes body) {
@@ -68,6 +69,7 @@ final class RaftEndpoints {
         try {
             message = RaftCodec.decodeMessage(body);
         } catch (WireFormatException e) {
+            warning().addKeyValue("error", e.getMessage()).log("failed to unmarshal Raft message");
             respond(exchange, 400, "error unmarshalling raft message");
             sender(exchange).ifPresent(id -> local.traffic().receiveFailed(id));
             return;
@@ -94,9 +96,15 @@ final class RaftEndpoints {
         if (taken) {
             exchange.empty(204);
         } else if (refusal.isPresent()) {
+            boolean misled = refusal.get().equals(PeerHeaders.WRONG_RECEIVER);
+            var id = Long.toHexString(misled ? message.to() : message.from());
+            warning()
+                    .addKeyValue(misled ? "mismatch-member-id" : "removed-member-id", id)
+                    .log("rejected Raft message " + (misled ? "to mismatch member" : "from removed member"));
             // etcd responds with 403 in both cases, and an etcd sender then stops as if it had been removed.
-            HttpResponses.error(exchange, refusal.get().equals(PeerHeaders.WRONG_RECEIVER) ? 412 : 403, refusal.get());
+            HttpResponses.error(exchange, misled ? 412 : 403, refusal.get());
         } else {
+            warning().addKeyValue("error", "the member is busy or stopped").log("failed to process Raft message");
             local.traffic().receiveFailed(message.from());
             HttpResponses.text(exchange, 500, "error processing raft message");
         }
@@ -129,6 +137,9 @@ final class RaftEndpoints {
         }
         var from = PeerHeaders.id(path.substring(slash + 1));
         if (from.isEmpty()) {
+            streamWarning("path", path.substring(slash + 1))
+                    .addKeyValue("error", "not a hexadecimal member ID")
+                    .log("failed to parse path into ID");
             streamResponse(exchange, 404, "invalid from");
             return;
         }
@@ -137,6 +148,8 @@ final class RaftEndpoints {
 
     private void attach(HttpExchange exchange, StreamKind kind, long from) {
         if (local.handler().isRemoved(from)) {
+            streamWarning("remote-peer-id-from", Long.toHexString(from))
+                    .log("rejected stream from remote peer because it was removed");
             streamResponse(exchange, 410, "removed member");
             return;
         }
@@ -144,10 +157,15 @@ final class RaftEndpoints {
         if (peer == null) {
             // A member that was added is known to others before this one has applied its addition.
             introduce(exchange);
+            streamWarning("remote-peer-id-from", Long.toHexString(from)).log("failed to find remote peer in cluster");
             streamResponse(exchange, 404, "error sender not found");
             return;
         }
         if (!local.headers().localId().equals(exchange.requestHeaders().get(PeerHeaders.TO))) {
+            streamWarning("remote-peer-id-from", Long.toHexString(from))
+                    .addKeyValue(
+                            "remote-peer-id-header", exchange.requestHeaders().get(PeerHeaders.TO, ""))
+                    .log("ignored streaming request; ID mismatch");
             streamResponse(exchange, 412, PeerHeaders.TO_MISMATCH);
             return;
         }
@@ -210,10 +228,21 @@ final class RaftEndpoints {
         return refusal.isPresent();
     }
 
+    /** Begins the log line of a rejection. Scripts wait for etcd's messages and fields. */
+    LoggingEventBuilder warning() {
+        return LOG.atWarn().addKeyValue("local-member-id", local.headers().localId());
+    }
+
+    private LoggingEventBuilder streamWarning(String key, String value) {
+        return warning()
+                .addKeyValue("remote-peer-id-stream-handler", local.headers().localId())
+                .addKeyValue(key, value)
+                .addKeyValue("cluster-id", local.headers().clusterId());
+    }
+
     private void warn(HttpHeaders theirs, String refusal) {
         var ours = local.headers();
-        LOG.atWarn()
-                .addKeyValue("local-member-id", ours.localId())
+        (refusal.equals(PeerHeaders.CLUSTER_ID_MISMATCH) ? warning() : warning().addKeyValue("error", refusal))
                 .addKeyValue("local-member-cluster-id", ours.clusterId())
                 .addKeyValue("local-member-server-version", ours.version())
                 .addKeyValue(

@@ -110,15 +110,22 @@ final class SnapshotReceiver implements HttpBody {
 
     private void refuse(String what) {
         over = true;
+        var line = endpoints.warning().addKeyValue("remote-snapshot-sender-id", "0");
+        line.addKeyValue("error", what).log("failed to decode Raft message");
         endpoints.respond(exchange, 400, "failed to decode raft message (" + what + ")");
     }
 
     private void decode(Bytes bytes) {
         try {
-            if (RaftCodec.decodeMessage(bytes) instanceof Message.InstallSnapshot snapshot) {
+            var decoded = RaftCodec.decodeMessage(bytes);
+            if (decoded instanceof Message.InstallSnapshot snapshot) {
                 begin(snapshot);
             } else {
                 over = true;
+                var from = Long.toHexString(decoded.from());
+                var line = endpoints.warning().addKeyValue("remote-snapshot-sender-id", from);
+                line.addKeyValue("message-type", decoded.getClass().getSimpleName())
+                        .log("unexpected Raft message type");
                 endpoints.respond(exchange, 400, "wrong raft message type");
             }
         } catch (WireFormatException e) {
@@ -210,7 +217,7 @@ final class SnapshotReceiver implements HttpBody {
         }
         over = true;
         if (snapshot == null) {
-            endpoints.respond(exchange, 400, "failed to decode raft message (unexpected EOF)");
+            refuse("unexpected EOF");
             return;
         }
         var target = transfer;
