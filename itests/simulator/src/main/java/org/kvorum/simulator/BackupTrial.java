@@ -276,10 +276,7 @@ final class BackupTrial {
             var status = machine.process()
                     .map(member -> member.diagnostics().backup())
                     .orElse(BackupStatus.OFF);
-            if (mount.state() == State.MOUNTED
-                    && !status.target().isEmpty()
-                    && status.lag().isZero()
-                    && status.problems().isEmpty()) {
+            if (mount.state() == State.MOUNTED && !status.target().isEmpty() && Restores.isCurrent(status)) {
                 try (var backup = mount.read(machine)) {
                     long saved = backup.plan(new RecoveryTarget.Latest(), status.timeline())
                             .end()

@@ -191,9 +191,13 @@ final class Restores {
                         .anyMatch(status ->
                                 status.writing() && status.lastSnapshot().isPresent())
                 && statuses.stream().map(BackupStatus::timeline).distinct().count() == 1
-                && statuses.stream()
-                        .allMatch(status ->
-                                status.lag().isZero() && status.problems().isEmpty());
+                && statuses.stream().allMatch(Restores::isCurrent);
+    }
+
+    /** Returns whether a member claims that its last write can be restored. An earlier loss does not affect that. */
+    static boolean isCurrent(BackupStatus status) {
+        return status.lag().isZero()
+                && status.problems().stream().allMatch(problem -> problem.contains("entries that this cluster lacks"));
     }
 
     /** Checks that the latest point in time has at least this revision, and that the backup can be verified. */

@@ -55,7 +55,7 @@ final class SimMount implements Sabotage {
         disk(State.BARE).createDirectories(ROOT);
     }
 
-    private MemoryDisk disk(State of) {
+    MemoryDisk disk(State of) {
         return Objects.requireNonNull(disks.get(of));
     }
 

@@ -428,6 +428,7 @@ final class BackupSimTest {
         cluster.target().objects().remove(fromEnd("/log/", 1));
         pass(130);
         assertThat(objects("/snapshots/")).hasSize(2);
+        assertThat(cluster.leader().diagnostics().backup().recentGap()).contains("are missing");
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
     }
 

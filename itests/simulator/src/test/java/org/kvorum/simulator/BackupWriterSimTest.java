@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.BackupFactory;
@@ -575,6 +577,41 @@ final class BackupWriterSimTest {
 
     // ------------------------------------------------------------ health
 
+    @ParameterizedTest
+    @CsvSource({"false, 0", "false, 3", "true, 0", "true, 3"})
+    void lostWritesAreReportedUntilTheirTimelineIsMoved(boolean force, int lost) throws IOException {
+        start();
+        work(2, cluster.leader());
+        pass(10);
+        var old = status(cluster.leader()).timeline();
+        var copies = cluster.machines().stream().map(Machine::files).toList().iterator();
+        work(lost, cluster.leader());
+        cluster.machines().forEach(cluster::kill);
+        cluster.machines().forEach(machine -> machine.setFiles(copies.next()));
+        var machines = force ? List.of(cluster.forced(cluster.machines().get(0))) : cluster.machines();
+        var members = new ArrayList<KvorumMember>();
+        for (int start = 0; start < 2; start++) {
+            machines.subList(0, start * machines.size()).forEach(cluster::kill);
+            machines.forEach(machine -> assertThat(machine.start()).isEmpty());
+            pass(10);
+            machines.forEach(Machine::hasNewMember);
+            members.clear();
+            machines.forEach(machine -> members.add(machine.member().orElseThrow()));
+            work(15, members.get(0));
+            assertThat(members.stream().anyMatch(member -> problems(member).contains("restore --timeline " + old)))
+                    .isEqualTo(lost > 0);
+        }
+        if (lost > 0) {
+            cluster.target()
+                    .objects()
+                    .keySet()
+                    .removeIf(name -> name.startsWith(old) || name.startsWith("timelines/" + old));
+        }
+        long revision = work(10, members.get(0));
+        assertThat(members).allMatch(member -> problems(member).isEmpty());
+        assertThat(latest()).isEqualTo(revision);
+    }
+
     @Test
     void idleMemberWhosePollHangsDoesNotClaimHealth() {
         start();
@@ -592,9 +629,7 @@ final class BackupWriterSimTest {
         work(3, cluster.leader());
         cluster.kill(machine);
         var all = machine.files();
-        var unmounted = new HashMap<>(all);
-        unmounted.keySet().removeIf(path -> path.startsWith("/mnt"));
-        machine.setFiles(unmounted);
+        machine.environment().disk().setContent(Path.of("/mnt"), null);
         var member = run(machine);
         work(30, member);
         assertThat(machine.files().keySet()).as("own disk").noneMatch(path -> path.startsWith("/mnt"));

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param lastSnapshot when the newest snapshot was made
  * @param lastVerification when a member has last verified the backup by a test restore
  * @param problems one sentence for each thing that is wrong now; empty if all is well
+ * @param recentGap the last gap in the recovery window that this member has found within a day; empty if none
  */
 public record BackupStatus(
         String target,
@@ -25,10 +26,11 @@ public record BackupStatus(
         Duration lag,
         Optional<Instant> lastSnapshot,
         Optional<Instant> lastVerification,
-        List<String> problems) {
+        List<String> problems,
+        String recentGap) {
     /** The status of a member without {@code --backup-to}. */
     public static final BackupStatus OFF =
-            new BackupStatus("", "", false, Duration.ZERO, Optional.empty(), Optional.empty(), List.of());
+            new BackupStatus("", "", false, Duration.ZERO, Optional.empty(), Optional.empty(), List.of(), "");
 
     public BackupStatus {
         problems = List.copyOf(problems);

@@ -206,6 +206,7 @@ final class InspectionCodec {
                 .varint(5, backup.lastSnapshot().map(Instant::toEpochMilli).orElse(0L))
                 .varint(6, backup.lastVerification().map(Instant::toEpochMilli).orElse(0L));
         backup.problems().forEach(problem -> out.bytesPresent(7, Bytes.utf8(problem)));
+        out.string(8, backup.recentGap());
     }
 
     static Inspection decodeFromPeer(Bytes in) {
@@ -392,7 +393,8 @@ final class InspectionCodec {
                 Duration.ofMillis(findNumber(4, in)),
                 time(findNumber(5, in)),
                 time(findNumber(6, in)),
-                all(7, in).map(Bytes::toStringUtf8).toList());
+                all(7, in).map(Bytes::toStringUtf8).toList(),
+                findText(8, in));
     }
 
     private static Optional<Instant> time(long millis) {

@@ -56,6 +56,7 @@ record BackupChecks(List<Reported> members, List<String> others) {
         return Stream.of(
                         problems(),
                         lag().stream(),
+                        gap().stream(),
                         verification().stream(),
                         targets().or(this::unshared).stream(),
                         missingFlag().stream())
@@ -116,6 +117,16 @@ record BackupChecks(List<Reported> members, List<String> others) {
                         subject + " is missing the writes of the last " + FindingFormat.time(lag) + ".",
                         "Check the backup target and the members' log output. Until the backup has caught up, take"
                                 + " snapshots with 'snapshot save'."));
+    }
+
+    /** Only a note: until a snapshot has ended the gap, the member also reports a problem. */
+    private Optional<Finding> gap() {
+        return members.stream()
+                .map(member -> member.status().recentGap())
+                .filter(gap -> !gap.isEmpty())
+                .findFirst()
+                .map(gap -> FindingFormat.because("A member has found a gap in the backup", gap))
+                .map(text -> new Finding(NOTE, Topic.BACKUP, "", text, "Run 'kvorumutl backup list' to see it."));
     }
 
     private Optional<Finding> verification() {

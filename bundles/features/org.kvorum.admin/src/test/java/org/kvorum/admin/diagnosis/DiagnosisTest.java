@@ -468,6 +468,11 @@ final class DiagnosisTest {
                                 .with(1, m -> m.backupProblems = List.of("the target is too slow")),
                         "DEGRADED 1; WARNING BACKUP m1; WARNING BACKUP",
                         "the last 3 minutes"),
+                row(
+                        "the backup had a gap",
+                        backedUp().all(m -> m.backupGap = "a chunk is missing"),
+                        "HEALTHY 1; NOTE BACKUP",
+                        "gap in the backup: a chunk is missing."),
                 row("a long interval", backedUp().all(m -> m.lag = Duration.ofMinutes(3)), "HEALTHY 1", ""),
                 row("the writer changes", backedUp().all(m -> m.writing = false), "HEALTHY 1", ""),
                 row(

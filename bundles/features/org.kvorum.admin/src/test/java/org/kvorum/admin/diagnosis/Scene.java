@@ -82,6 +82,7 @@ final class Scene {
         Duration snapshotAge = Duration.ofMinutes(10);
         Optional<Duration> verificationAge = Optional.empty();
         List<String> backupProblems = List.of();
+        String backupGap = "";
         final Set<Long> unreached = new HashSet<>();
         final Map<Long, Link> faultyLinks = new HashMap<>();
     }
@@ -264,7 +265,8 @@ final class Scene {
                         actor.lag,
                         Optional.of(Instant.EPOCH.minus(actor.snapshotAge)),
                         actor.verificationAge.map(Instant.EPOCH::minus),
-                        actor.backupProblems),
+                        actor.backupProblems,
+                        actor.backupGap),
                 actor.history,
                 1,
                 Optional.empty(),

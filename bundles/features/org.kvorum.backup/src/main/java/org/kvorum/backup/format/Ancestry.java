@@ -3,6 +3,7 @@ package org.kvorum.backup.format;
 
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Disk;
@@ -20,8 +21,10 @@ import org.kvorum.support.SmallFiles;
  * @param target the URL at which the member has seen that timeline; empty if it has not
  * @param object the name of that timeline in the target, with its own origin and parent; empty if it is not known
  * @param overlaps whether this member has run while the older history was still being written, as a restore test does
+ * @param lost the id of a timeline with entries that this cluster has lost; empty if none is known
  */
-public record Ancestry(Timeline.Origin origin, String parent, String target, String object, boolean overlaps) {
+public record Ancestry(
+        Timeline.Origin origin, String parent, String target, String object, boolean overlaps, String lost) {
     /** The ancestry of a member that has had no backup. */
     public static final Ancestry NONE = new Ancestry(Timeline.Origin.NEW, "");
 
@@ -32,7 +35,7 @@ public record Ancestry(Timeline.Origin origin, String parent, String target, Str
     }
 
     public Ancestry(Timeline.Origin origin, String parent, String target, String object) {
-        this(origin, parent, target, object, false);
+        this(origin, parent, target, object, false, "");
     }
 
     /**
@@ -44,7 +47,7 @@ public record Ancestry(Timeline.Origin origin, String parent, String target, Str
         if (disk.sizeBytes(file).isEmpty()) {
             return NONE;
         }
-        var lines = (SmallFiles.read(disk, file) + "\n\n\n\n").lines().toList();
+        var lines = (SmallFiles.read(disk, file) + "\n".repeat(5)).lines().toList();
         return Stream.of(Timeline.Origin.RESTORED, Timeline.Origin.FORKED, Timeline.Origin.CONTINUED)
                 .filter(origin -> lines.get(0).startsWith(origin + " "))
                 .map(origin -> new Ancestry(
@@ -52,14 +55,21 @@ public record Ancestry(Timeline.Origin origin, String parent, String target, Str
                         lines.get(0).substring(origin.name().length() + 1),
                         lines.get(1),
                         lines.get(2),
-                        lines.get(3).equals(OVERLAPS)))
+                        lines.get(3).equals(OVERLAPS),
+                        lines.get(4)))
                 .findFirst()
                 .orElse(NONE);
     }
 
+    /** Returns the timeline that {@link #object} names. */
+    public Optional<TimelineName> timeline() {
+        return TimelineName.parse(object.substring(object.indexOf('/') + 1));
+    }
+
     /** Returns the content of the file. */
     public String text() {
-        return String.join("\n", origin + " " + parent, target, object, overlaps ? OVERLAPS + "\n" : "");
+        var rest = (overlaps ? OVERLAPS : "") + (lost.isEmpty() ? "" : "\n" + lost);
+        return String.join("\n", origin + " " + parent, target, object, rest.isEmpty() ? "" : rest + "\n");
     }
 
     /** Writes the file durably. */

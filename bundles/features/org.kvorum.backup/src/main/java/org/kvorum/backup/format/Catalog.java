@@ -155,6 +155,25 @@ public final class Catalog implements AutoCloseable {
         note(timeline.object(), "This is a Kvorum backup. To inspect it, run: kvorumutl backup list");
     }
 
+    /**
+     * Writes the name of a timeline again, which a rule that deletes old files removes first. Does nothing unless the
+     * rest of the timeline shows that the directory is mounted. A single object does not: it may have been written just
+     * as the mount was lost.
+     */
+    public boolean renew(TimelineName timeline) throws IOException {
+        var rest = contents(timeline);
+        boolean mounted = rest.snapshots().stream()
+                        .anyMatch(snapshot -> !snapshot.marks().isEmpty())
+                || rest.chunks().stream()
+                        .limit(1)
+                        .anyMatch(first -> 1 < rest.chain(first.first() - 1).size())
+                || directories(false).containsAll(List.of(TimelineName.DIRECTORY, timeline.id()));
+        if (mounted) {
+            begin(timeline);
+        }
+        return mounted;
+    }
+
     /** Checks that the target still has the known format, and the timeline with whose id a name begins. */
     public void requireTimeline(String name) throws IOException {
         if (timelines().stream().noneMatch(timeline -> name.startsWith(timeline.id()))) {
@@ -181,18 +200,7 @@ public final class Catalog implements AutoCloseable {
      * @param mustExist whether a missing target is an error; otherwise it has no timelines
      */
     public List<TimelineName> timelinesAndDirectories(boolean mustExist) throws IOException {
-        List<String> directories = List.of();
-        try {
-            directories = store().directories("");
-        } catch (NoSuchFileException e) {
-            if (mustExist) {
-                throw new BackupException(
-                        "the backup target " + url
-                                + " does not exist. Check the URL, and that the directory is mounted;"
-                                + " for a new backup, create it",
-                        e);
-            }
-        }
+        var directories = directories(mustExist);
         var all = new TreeMap<String, TimelineName>();
         timelines().forEach(timeline -> all.put(timeline.id(), timeline));
         for (var directory : directories) {
@@ -204,6 +212,21 @@ public final class Catalog implements AutoCloseable {
             }
         }
         return List.copyOf(all.values());
+    }
+
+    private List<String> directories(boolean mustExist) throws IOException {
+        try {
+            return store().directories("");
+        } catch (NoSuchFileException e) {
+            if (mustExist) {
+                throw new BackupException(
+                        "the backup target " + url
+                                + " does not exist. Check the URL, and that the directory is mounted;"
+                                + " for a new backup, create it",
+                        e);
+            }
+            return List.of();
+        }
     }
 
     /** Returns the ids of the timelines that another one replaces, with the log index up to which that holds. */

@@ -157,6 +157,16 @@ record Lineage(
                 .toList();
     }
 
+    /** Returns the newest earlier timeline of this cluster that has other entries, unless a restore discarded them. */
+    Optional<String> lost(TimelineName own) {
+        var ancestors = own.lineage(all, each -> each.origin() != Origin.RESTORED);
+        return others.stream()
+                .filter(other -> other.match == Match.DIFFERENT && other.name.clusterId() == clusterId)
+                .filter(other -> ancestors.contains(other.name.first(all)))
+                .map(other -> other.name.id())
+                .reduce((older, newer) -> newer);
+    }
+
     /** Returns the problem that one of the {@link #rivals} causes. */
     static String overlap(TimelineName own, Other rival) {
         return "timeline " + rival.name.id()

@@ -227,7 +227,8 @@ public final class MemberBackup implements MemberExtension {
                 recent.flatMap(contents -> contents.newest(any -> true))
                         .map(snapshot -> snapshot.name().made()),
                 recent.flatMap(contents -> MaintenanceScheduler.lastVerification(contents, clock.instant())),
-                found);
+                found,
+                problems.recentGap());
     }
 
     private CompletableFuture<List<Timeline>> timelines() {

@@ -99,7 +99,8 @@ final class OwnTimeline {
             if (context.settings().get(Setting.FORCE_NEW_CLUSTER) && read.origin() != Origin.RESTORED) {
                 // The log may still match, but the lost members could come back and continue it in another way.
                 // That stays true after a restart without the flag.
-                read = new Ancestry(Origin.FORKED, read.parent(), read.target(), read.object(), read.overlaps());
+                read = new Ancestry(
+                        Origin.FORKED, read.parent(), read.target(), read.object(), read.overlaps(), read.lost());
                 save(read);
             }
             ancestry = read;
@@ -116,12 +117,20 @@ final class OwnTimeline {
     Poll poll(boolean thorough, boolean wary) throws IOException {
         var from = ancestry();
         all = catalog.timelines();
+        var deleted = from.timeline().filter(this::wasDeleted);
+        if (deleted.isPresent() && catalog.isDirectory() && catalog.renew(deleted.get())) {
+            LOG.atWarn().addKeyValue("object", from.object()).log("recreated a deleted file of the backup");
+            all = catalog.timelines();
+        }
         if (from.origin() == Origin.RESTORED) {
             all.stream().filter(each -> each.id().equals(from.parent())).forEach(tracker::markForeign);
         }
         var known = recent;
         if (known != null && !all.contains(known.name())) {
-            context.problems().gap("timeline " + known.name().id() + " is missing from the backup target");
+            // A directory may be mounted again.
+            if (!catalog.isDirectory()) {
+                context.problems().gap("timeline " + known.name().id() + " is missing from the backup target");
+            }
             leave();
         }
         var writers = new HashSet<Long>();
@@ -142,8 +151,9 @@ final class OwnTimeline {
         var verdict = own.map(name -> lineage.judge(name, end)).orElseGet(lineage::judge);
         if (own.isEmpty() && verdict instanceof Lineage.Blocked blocked && blocked.state() == ShipperState.PAUSED) {
             // When the original fails later, a restore test must not look like its recovery.
-            save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), true));
+            save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), true, from.lost()));
         }
+        noteLoss(own.flatMap(lineage::lost).orElse(from.lost()));
         var rivals = own.map(name -> lineage.rivals(name, Map.of())).orElse(List.of());
         return new Poll(
                 Set.copyOf(writers),
@@ -152,6 +162,32 @@ final class OwnTimeline {
                 verdict,
                 rivals.isEmpty() ? rivals : lineage.rivals(own.orElseThrow(), catalog.merged()),
                 own.filter(name -> lineage.seemsReplaced(name, end)).isPresent());
+    }
+
+    /** The retention deletes only the name of a timeline that has a successor. */
+    private boolean wasDeleted(TimelineName own) {
+        return own.clusterId() == context.member().clusterId()
+                && all.stream()
+                        .noneMatch(each ->
+                                each.clusterId() == own.clusterId() && own.id().compareTo(each.id()) <= 0);
+    }
+
+    /** The evidence must outlive the log entries that have shown it. */
+    private void noteLoss(String timeline) throws IOException {
+        var from = ancestry();
+        if (!timeline.equals(from.lost())) {
+            save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), from.overlaps(), timeline));
+            loss().ifPresent(LOG::warn);
+        }
+    }
+
+    /** Returns the problem that the target has entries which this cluster has lost. */
+    Optional<String> loss() throws IOException {
+        return Optional.of(ancestry().lost())
+                .filter(id -> all.stream().anyMatch(each -> each.id().equals(id)))
+                .map(id -> "the backup has log entries that this cluster lacks, as after a rollback of its disks."
+                        + " To recover them, use 'kvorumutl restore --timeline " + id + "'. To accept the loss, move"
+                        + " that timeline's directory, and its file in 'timelines', out of the backup");
     }
 
     /**
@@ -295,15 +331,6 @@ final class OwnTimeline {
                         context.member().clusterId(),
                         parentEnd));
         catalog.begin(timeline);
-        if (as.origin() == Origin.FORKED
-                && tracker.others().stream()
-                        .anyMatch(other -> other.name().id().equals(as.parent()) && other.match() == Match.DIFFERENT)) {
-            LOG.atWarn()
-                    .addKeyValue("target", catalog.url())
-                    .addKeyValue("timeline", as.parent())
-                    .log("the backup has log entries that this cluster lacks, as after a rollback of its disks;"
-                            + " to recover them, use 'kvorumutl restore --timeline'");
-        }
         if (as.origin() == Origin.CONTINUED) {
             context.problems()
                     .gap("this member no longer has the Raft log entries that follow timeline " + as.parent());
@@ -324,7 +351,13 @@ final class OwnTimeline {
 
     private void enter(TimelineName timeline, Anchor last, String message) throws IOException {
         // The member's ancestry must be durable before the timeline has its data.
-        save(new Ancestry(Origin.CONTINUED, timeline.id(), catalog.url(), timeline.object()));
+        save(new Ancestry(
+                Origin.CONTINUED,
+                timeline.id(),
+                catalog.url(),
+                timeline.object(),
+                false,
+                ancestry().lost()));
         LOG.atInfo()
                 .addKeyValue("target", catalog.url())
                 .addKeyValue("timeline", timeline.id())

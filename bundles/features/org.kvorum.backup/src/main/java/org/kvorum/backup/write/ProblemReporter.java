@@ -44,6 +44,7 @@ final class ProblemReporter {
     private final Metrics.Counter gaps;
     private final Map<Step, Problem> current = new TreeMap<>();
     private final Set<String> knownGaps = new HashSet<>();
+    private Problem lastGap = new Problem("", 0);
 
     ProblemReporter(String target, Ticker ticker, Metrics metrics) {
         this.target = target;
@@ -106,12 +107,18 @@ final class ProblemReporter {
         }
         if (knownGaps.add(finding)) {
             gaps.add(1);
+            lastGap = new Problem(finding, ticker.nanos());
             LOG.atWarn()
                     .addKeyValue("target", target)
                     .addKeyValue("reason", finding)
                     .log("backup has a gap; point-in-time recovery is not possible between the gap and the next"
                             + " snapshot");
         }
+    }
+
+    /** Returns the last gap, for a day after it was found; otherwise an empty string. */
+    synchronized String recentGap() {
+        return ticker.nanos() - lastGap.loggedNanos < Duration.ofDays(1).toNanos() ? lastGap.text : "";
     }
 
     synchronized List<String> all() {

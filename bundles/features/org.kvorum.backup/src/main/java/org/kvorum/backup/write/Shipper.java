@@ -280,7 +280,7 @@ final class Shipper {
         return context.nanos() - phase.sinceNanos;
     }
 
-    private List<String> find() {
+    private List<String> find() throws IOException {
         var recent = timeline.recent();
         var poll = phase.poll;
         if (phase.state.isBlocked()) {
@@ -288,7 +288,9 @@ final class Shipper {
         }
         if (recent.isEmpty() || poll == null) {
             // A member that was just sent a snapshot has no entry to compare until the next write.
-            return context.backlog().hasUnsaved() ? List.of(NOT_FOUND) : List.of();
+            return context.backlog().hasUnsaved()
+                    ? List.of(NOT_FOUND)
+                    : timeline.loss().stream().toList();
         }
         var found = new ArrayList<String>();
         SnapshotPolicy.defect(
@@ -298,6 +300,7 @@ final class Shipper {
                 .filter(rival -> rival.match() == Match.DIFFERENT || rival.match() == Match.GONE)
                 .reduce((older, newer) -> newer)
                 .ifPresent(rival -> found.add(Lineage.overlap(recent.get().name(), rival)));
+        timeline.loss().ifPresent(found::add);
         return List.copyOf(found);
     }
 

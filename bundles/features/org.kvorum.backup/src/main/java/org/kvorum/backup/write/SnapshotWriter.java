@@ -111,6 +111,9 @@ final class SnapshotWriter {
                 context.keys().encrypts(),
                 context.keys().fingerprint());
         long size = SnapshotCodec.write(catalog, name.in(timeline), snapshot, context.keys());
+        if (catalog.isDirectory()) {
+            catalog.requireTimeline(timeline.id());
+        }
         catalog.note(
                 name.in(timeline) + StoredSnapshot.sizeOf(size),
                 "Size of the latest snapshot in the backup, in bytes.");

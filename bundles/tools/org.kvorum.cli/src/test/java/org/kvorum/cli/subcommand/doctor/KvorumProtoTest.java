@@ -132,7 +132,8 @@ final class KvorumProtoTest {
                         Duration.ofMillis(15),
                         Optional.of(Instant.ofEpochMilli(16)),
                         Optional.of(Instant.ofEpochMilli(18)),
-                        List.of("p")),
+                        List.of("p"),
+                        "g"),
                 List.of(new MemberEvent(Instant.ofEpochMilli(99), "k", "a", "t", true)),
                 4,
                 Optional.empty(),
@@ -174,7 +175,7 @@ final class KvorumProtoTest {
                        prefixes {prefix: '/a/' size_bytes: 7 history_bytes: 3}
                        disk_database_bytes: 21 disk_wal_bytes: 22 disk_other_bytes: 23}
                 backup {target: 't' timeline: 'l' writing: true lag_ms: 15 last_snapshot_ms: 16
-                        last_verification_ms: 18 problems: 'p'}
+                        last_verification_ms: 18 problems: 'p' recent_gap: 'g'}
                 health {member_id: 1 cluster_id: 2 term: 3 leader: 4 leader_priority: -1 deferring: true elections: 8
                         last_index: 9 commit_index: 10 lag_ms: 11 commit_wait_ms: 12 write_ms: 13 slow_ms: 14
                         election_timeout_ms: 15 transfers: 18 links {key: 16 value {quality: LOSSY round_trip_ms: 17}}}
