@@ -29,7 +29,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      # Go builds etcd, h2spec and actionlint.
+      # Go builds etcd and h2spec.
       - uses: actions/setup-go@v5
         with:
           go-version: stable
@@ -40,7 +40,11 @@ jobs:
             ~/.cache/kvorum/etcd
             ~/.cache/kvorum/h2spec
           key: counterparts-${{ hashFiles('itests/mixed/build-etcd', 'itests/wire/build-h2spec') }}
-      - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # Otherwise, Ubuntu refuses the user namespaces in which the commands of the docs are tested.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Without this variable, members would run on the newest tested JDK of the machine, as in the default tier.
       - run: KVORUM_JAVA_HOME="$JAVA_HOME" .ci/run
       - if: failure()

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Marks a test that needs more than a JDK. It belongs to the full tier, and is skipped with a reason if one of the
- * programs is missing.
+ * programs is missing. In {@code .ci/run}, it fails instead.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -76,10 +76,18 @@ public enum Program {
                         "the test lacks @Needs(Program." + this + "), and " + missing(executable)));
     }
 
-    /** Returns why this program cannot be used, or nothing if it can. */
+    /**
+     * Returns why this program cannot be used, or nothing if it can.
+     *
+     * @throws IllegalStateException if an executable is missing, and {@code -Dkvorum.programs.required} is set. Then
+     *     only the kernel's refusal of {@link #NAMESPACES} can skip a test
+     */
     public Optional<String> problem() {
         for (var executable : executables) {
             if (find(executable).isEmpty()) {
+                if (Boolean.getBoolean("kvorum.programs.required")) {
+                    throw new IllegalStateException("all programs are required, and the test " + missing(executable));
+                }
                 return Optional.of(missing(executable));
             }
         }
@@ -108,7 +116,7 @@ public enum Program {
             case ETCD, OLDER_ETCD ->
                 "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints";
             case H2SPEC -> "needs h2spec: set KVORUM_H2SPEC to the file that itests/wire/build-h2spec prints";
-            default -> "needs " + executable + " on the PATH; .ci/run shows the packages";
+            default -> "needs " + executable + " on the PATH; .ci/install shows the packages";
         };
     }
 
