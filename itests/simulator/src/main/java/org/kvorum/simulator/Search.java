@@ -2,8 +2,10 @@
 package org.kvorum.simulator;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -20,6 +22,16 @@ interface Search {
         return length == 0
                 ? Stream.of(List.of())
                 : all(length - 1).flatMap(before -> next(before).stream().map(action -> plus(before, action)));
+    }
+
+    /** Returns all sequences up to a length, in an order that depends on the seed. */
+    default List<List<String>> shuffled(long seed, int depth) {
+        var sequences = new ArrayList<List<String>>();
+        for (int length = 1; length <= depth; length++) {
+            all(length).forEach(sequences::add);
+        }
+        Collections.shuffle(sequences, new Random(seed));
+        return sequences;
     }
 
     /** Returns an endless stream of random sequences, one for each seed. */

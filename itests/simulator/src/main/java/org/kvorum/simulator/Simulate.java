@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.checker.history.HistoryPage;
@@ -30,6 +28,7 @@ import picocli.CommandLine.Spec;
 public final class Simulate implements Callable<Integer> {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(30);
     private static final long NANOS_PER_HOUR = 3_600_000_000_000L;
+    private static final int INCOMPLETE = 3;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -69,7 +68,10 @@ public final class Simulate implements Callable<Integer> {
                     "Search sequences of operator actions instead of faults; with --backup, those for the backup.")
     private boolean operator;
 
-    @Option(names = "--depth", description = "With --operator: run all sequences of up to this many actions.")
+    @Option(
+            names = "--depth",
+            description = "With --operator: run all sequences of up to this many actions, in an order that"
+                    + " --from selects. The exit status is 3 if the search is incomplete.")
     private int depth;
 
     @Option(names = "--length", description = "With --operator, without --depth: the length of the random sequences.")
@@ -103,9 +105,11 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private int search(Search search, PrintWriter out) {
-        var all = IntStream.rangeClosed(1, depth).boxed().flatMap(search::all);
-        var random = search.random(from == null ? environment.clock().millis() : from, length);
-        var sequences = (!actions.isEmpty() ? Stream.of(actions) : 0 < depth ? all : random).iterator();
+        long first = from == null ? environment.clock().millis() : from;
+        boolean exhaustive = actions.isEmpty() && 0 < depth;
+        var listed = actions.isEmpty() ? search.shuffled(first, depth) : List.of(actions);
+        var sequences = listed.isEmpty() ? search.random(first, length).iterator() : listed.iterator();
+        var unit = exhaustive ? " of " + listed.size() + " sequences" : " sequences";
         long end = environment.ticker().nanos() + (long) (hours * NANOS_PER_HOUR);
         long nextLine = environment.ticker().nanos() + PROGRESS_INTERVAL.toNanos();
         var failures = new HashSet<String>();
@@ -120,14 +124,18 @@ public final class Simulate implements Callable<Integer> {
             search.failure(sequence).filter(failures::add).ifPresent(text -> out.println("FAILED --actions " + text));
             if (environment.ticker().nanos() - nextLine > 0) {
                 nextLine += PROGRESS_INTERVAL.toNanos();
-                out.println(done + " sequences, now " + String.join(",", sequence));
+                out.println(done + unit + ", now " + String.join(",", sequence));
             }
             out.flush();
         }
-        out.println(done + " sequences, " + failures.size() + " failed"
-                + (0 < depth && sequences.hasNext() ? "; stopped before the end of the search" : ""));
+        boolean incomplete = done < listed.size();
+        out.println(
+                done + unit + ", " + failures.size() + " failed" + (incomplete ? "; the search is incomplete" : ""));
         out.flush();
-        return failures.isEmpty() ? 0 : 1;
+        if (!failures.isEmpty()) {
+            return 1;
+        }
+        return incomplete ? INCOMPLETE : 0;
     }
 
     private Scenario scenario(long number) {

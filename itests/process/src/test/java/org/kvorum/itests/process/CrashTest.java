@@ -295,6 +295,7 @@ class CrashTest {
                     .as("%s: revision does not go back", when)
                     .isGreaterThanOrEqualTo(highestRevision.get());
         }
+        System.out.println("recovered: " + when);
     }
 
     /** Reads all keys at one revision, in pages that the client can receive. */

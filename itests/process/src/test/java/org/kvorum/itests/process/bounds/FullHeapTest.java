@@ -59,7 +59,7 @@ final class FullHeapTest {
                 }
             }
         }
-        return tests;
+        return Search.draw(tests, test -> 1);
     }
 
     private static void run(Path directory, String engine, Operation operation) throws IOException {

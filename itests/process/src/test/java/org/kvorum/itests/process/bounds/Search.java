@@ -5,23 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.SplittableRandom;
+import java.util.Random;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
  * Combines engines, data shapes, operations and consumers. A case has a name such as
- * {@code bbolt/large/grpc/Range.keys_only/slow}. {@code -Dkvorum.cases=REGEX} selects cases instead of the sample, and
- * {@code -Dkvorum.cases.every=N} one in N of them. The nightly jobs divide the groups into shards.
+ * {@code bbolt/large/grpc/Range.keys_only/slow}. {@code -Dkvorum.cases=REGEX} selects cases instead of the sample. With
+ * {@code -Dkvorum.cases.draw=N}, {@code -Dkvorum.seed} chooses one of their groups, and N cases in it.
  */
 final class Search {
     static final List<String> ENGINES = List.of("bbolt", "xodus", "rocksdb");
+
+    private static final int DRAWN = Integer.getInteger("kvorum.cases.draw", 0);
+    private static final long SEED = Long.getLong("kvorum.seed", 1);
 
     record Case(String name, Operation operation, Consumers consumers) {}
 
@@ -45,7 +49,7 @@ final class Search {
                                         String.join("/", engine, name(shape), operation.name(), name(each)),
                                         operation,
                                         each)))
-                        .filter(test -> wanted.matcher(test.name()).matches() && isDrawn(test))
+                        .filter(test -> wanted.matcher(test.name()).matches())
                         .toList();
                 if (!cases.isEmpty()) {
                     groups.add(new Group(engine, shape, cases));
@@ -53,15 +57,33 @@ final class Search {
             }
         }
         assertThat(groups).as("the cases that match %s", wanted).isNotEmpty();
-        return IntStream.range(0, groups.size())
-                .filter(i ->
-                        i % Integer.getInteger("kvorum.cases.shards", 1) == Integer.getInteger("kvorum.cases.shard", 0))
-                .mapToObj(groups::get)
+        return draw(groups, group -> group.cases().size()).stream()
+                .map(Search::drawCases)
                 .toList();
     }
 
-    private static boolean isDrawn(Case test) {
-        return new SplittableRandom(test.name().hashCode()).nextInt(Integer.getInteger("kvorum.cases.every", 1)) == 0;
+    /** Returns all groups, or the one that is drawn. Consecutive seeds go through all of them. */
+    static <T> List<T> draw(List<T> groups, ToIntFunction<T> cases) {
+        if (DRAWN == 0) {
+            return groups;
+        }
+        System.out.println("drawing from " + groups.stream().mapToInt(cases).sum() + " cases");
+        return List.of(shuffled(groups, 1).get(Math.floorMod(SEED, groups.size())));
+    }
+
+    private static Group drawCases(Group group) {
+        return DRAWN == 0
+                ? group
+                : new Group(
+                        group.engine(),
+                        group.shape(),
+                        shuffled(group.cases(), SEED).stream().limit(DRAWN).toList());
+    }
+
+    private static <T> List<T> shuffled(List<T> list, long seed) {
+        var copy = new ArrayList<>(list);
+        Collections.shuffle(copy, new Random(seed));
+        return copy;
     }
 
     static String name(Enum<?> constant) {

@@ -89,6 +89,10 @@ final class Soak {
                 .success());
         progress.accept("faults: " + happened + "\nthe second and the last quarter of the run:");
         resources.trends().forEach(trend -> progress.accept(trend.toString()));
+    }
+
+    /** Checks that the resources have levelled off during the run. */
+    void checkNoGrowth(Path plot) {
         assertThat(resources.trends())
                 .as("see %s", plot)
                 .filteredOn(Resources.Trend::grows)

@@ -22,6 +22,11 @@ final class SoakCommand extends LongRun {
     int minutes = 120;
 
     @Option(
+            names = "--allow-growth",
+            description = "Only prints the resource usage. For a run that is too short to level off.")
+    boolean allowGrowth;
+
+    @Option(
             names = "--pause",
             paramLabel = "MILLISECONDS",
             description = "Of each of the eight clients after a response. Default: ${DEFAULT-VALUE}.")
@@ -42,6 +47,10 @@ final class SoakCommand extends LongRun {
 
     @Override
     void run(Path directory) throws Exception {
-        new Soak(directory, seed, Duration.ofMillis(pause), System.out::println).run(Duration.ofMinutes(minutes), plot);
+        var soak = new Soak(directory, seed, Duration.ofMillis(pause), System.out::println);
+        soak.run(Duration.ofMinutes(minutes), plot);
+        if (!allowGrowth) {
+            soak.checkNoGrowth(plot);
+        }
     }
 }

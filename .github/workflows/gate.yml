@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: Apache-2.0
+# Runs itests/gate with a new seed: every night, and for a release.
+name: Gate
+
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_call:
+  workflow_dispatch:
+    inputs:
+      minutes:
+        description: The time budget, at most 300
+        default: '90'
+      seed:
+        description: The seed; by default, a new one
+
+permissions:
+  contents: read
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          fetch-depth: 0
+      # It cannot run on this machine, so it comes before the JDK that builds.
+      - id: arm64
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          architecture: aarch64
+      # The last one builds; members run on the other one.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: |
+            25
+            17
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # Pods and memory limits need root, and a member refuses plugins in the directories of another user.
+      - env:
+          MINUTES: ${{ inputs.minutes || (github.event_name == 'schedule' && 300 || 90) }}
+          SEED: ${{ inputs.seed || github.run_id }}
+          ARM64: ${{ steps.arm64.outputs.path }}
+        run: |
+          sudo cp -R . /kvorum
+          sudo -H env "PATH=$PATH" "KVORUM_JAVA_HOME=$JAVA_HOME_25_X64" "KVORUM_ARM64_JAVA_HOME=$ARM64" \
+            "JAVA_HOME=$JAVA_HOME" /kvorum/itests/gate --minutes "$MINUTES" --seed "$SEED"
+      - if: always()
+        run: sudo chmod -R a+rX /kvorum
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: gate
+          path: |
+            /kvorum/target/gate
+            /kvorum/itests/process/target/runs/**/*.log
+            /kvorum/itests/process/target/runs/**/*.txt
+            /kvorum/itests/wire/target/fuzz/*/findings
