@@ -8,36 +8,19 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** A client of the API server. Bodies are JSON, in which single quotes stand for double ones. */
 final class ApiClient {
-    static final String URL = "https://127.0.0.1:6443";
-    static final String TOKEN = "administrator";
     static final String NAMESPACE = "store";
 
     /** The path of the pods, secrets and other basic objects of the namespace. */
     static final String CORE = "/api/v1/namespaces/" + NAMESPACE;
 
-    private final HttpClient http;
+    /** The address of {@code kubectl proxy}. */
+    private static final String URL = "http://127.0.0.1:8001";
 
-    ApiClient(X509Certificate authority) throws GeneralSecurityException, IOException {
-        var trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        trusted.setCertificateEntry("authority", authority);
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        var tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        http = HttpClient.newBuilder()
-                .sslContext(tls)
-                .version(HttpClient.Version.HTTP_1_1)
-                .build();
-    }
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** Returns the path of the namespace in a group such as {@code apps}. */
     static String group(String name) {
@@ -70,7 +53,6 @@ final class ApiClient {
 
     HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(URL + path))
-                .header("Authorization", "Bearer " + TOKEN)
                 .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
         return http.send(request.build(), HttpResponse.BodyHandlers.ofString());

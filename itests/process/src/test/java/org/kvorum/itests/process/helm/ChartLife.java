@@ -3,80 +3,144 @@ package org.kvorum.itests.process.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import org.kvorum.itests.support.Await;
 import org.kvorum.tls.TestCertificates;
 
-/** The life of two installations. It runs as a program of its own, in the namespaces that {@link ChartTest} creates. */
+/** The life of an installation of the chart, in three scenarios. */
 final class ChartLife {
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final String PODS = ApiClient.CORE + "/pods/";
     private static final String CLAIMS = ApiClient.CORE + "/persistentvolumeclaims/";
 
-    private final Instant began = Instant.now();
-    private final TestCertificates authority;
-    private final ControlPlane plane;
+    /** As in the notes of the chart. */
+    private static final String TLS_ETCDCTL = "etcdctl --endpoints https://localhost:2379"
+            + " --cacert /etc/kvorum/client/ca.crt --cert /etc/kvorum/client/tls.crt --key /etc/kvorum/client/tls.key";
+
+    private final Node node;
     private final ApiClient api;
-    private final Kubelet kubelet;
+    private final TestCertificates authority;
 
-    private ChartLife(Path directory) throws GeneralSecurityException, IOException {
+    ChartLife(Node node, Path directory) {
+        this.node = node;
+        api = node.api();
         authority = TestCertificates.authority(directory, "authority");
-        plane = new ControlPlane(directory, authority);
-        api = plane.api();
-        kubelet = new Kubelet(api, directory);
     }
 
-    /** The argument is an empty directory. */
-    public static void main(String[] arguments) throws Exception {
-        var life = new ChartLife(Path.of(arguments[0]));
-        life.plane.start();
-        life.withoutTls();
-        life.withTls();
-    }
-
-    private void withoutTls() throws IOException, InterruptedException {
-        var release = new Release(plane, "kvorum", "monitoring.dashboard=true", List.of());
-        plane.growTo(2);
+    /** Bootstraps three members with the default values, and replaces all pods. The node must have no free volume. */
+    void bootstrap() throws IOException, InterruptedException {
+        var release = new Release(node, "kvorum", "monitoring.dashboard=true", List.of());
+        node.addVolumes(2);
+        node.enforceAntiAffinity(true);
         release.apply("persistentVolumeClaimRetentionPolicy.whenDeleted=Delete");
-        await("two initial members wait for the third, which has no node", () -> assertThat(
-                        List.of("kvorum-0", "kvorum-1", "kvorum-2"))
-                .filteredOn(name -> kubelet.log(name).contains("they have no data; waiting for kvorum-"))
-                .hasSize(2));
-        await("they are alive", () -> assertThat(kubelet.passing("livenessProbe"))
-                .hasSize(2));
-        assertThat(kubelet.passing("readinessProbe")).isEmpty();
-        plane.growTo(5);
-        awaitHealthy("three initial members", release, 3);
+        node.await(
+                "two members do not share a node",
+                () -> assertThat(api.get(PODS).toString()).contains("match pod anti-affinity rules"));
+        node.enforceAntiAffinity(false);
+        awaitTwoWaiting(release);
+        node.addVolumes(1);
+        release.awaitHealthy("three initial members", 3);
+        assertThat(release.exec("cat /proc/1/status"))
+                .contains("Uid:\t65534", "CapBnd:\t0000000000000000", "NoNewPrivs:\t1", "Seccomp:\t2");
+        assertThat(release.exec("cat /proc/1/maps")).contains("/kvorum.aot");
+        assertThat(release.exec("touch /var/cache/kvorum/a || true")).contains("Read-only file system");
+        node.await("a pod reaches the service", () -> release.exec("etcdctl --endpoints http://kvorum:2379 get a"));
+        // A busy machine causes warnings, which have the exit code 10.
+        node.await("doctor finds no fault", () -> release.exec("kvorumctl doctor || [ $? = 10 ]"));
 
         var voters = release.voters();
         var pods = release.pods();
-        api.delete(ApiClient.CORE + "/pods");
-        awaitNew(release, pods);
-        awaitHealthy("new addresses for all at once", release, 3);
+        api.delete(PODS);
+        release.awaitNew(pods);
+        release.awaitHealthy("new addresses for all at once", 3);
         assertThat(release.voters()).isEqualTo(voters);
 
-        // The pods end first, because this kubelet needs the config map as long as they run.
-        api.delete(ApiClient.group("apps") + "/statefulsets/kvorum");
-        await(
+        release.uninstall();
+        node.await(
                 "the volumes are deleted with the cluster",
                 () -> assertThat(api.get(CLAIMS).list("items")).isEmpty());
-        assertThat(release.helm("uninstall", "kvorum").status()).isZero();
     }
 
-    private void withTls() throws IOException, InterruptedException {
+    private void awaitTwoWaiting(Release release) throws IOException, InterruptedException {
+        node.await("two initial members wait for the third, which has no volume", () -> {
+            var logs = new ArrayList<String>();
+            for (var pod : release.pods().keySet()) {
+                logs.add(api.send("GET", PODS + pod + "/log", "").body());
+            }
+            assertThat(logs)
+                    .filteredOn(log -> log.contains("they have no data; waiting for kvorum-"))
+                    .hasSize(2);
+        });
+        node.await("they are alive", () -> assertThat(node.podsThatPassed("Liveness"))
+                .isEqualTo(2));
+        assertThat(node.podsThatPassed("Readiness")).isZero();
+    }
+
+    /** Loses all volumes of a cluster that has an encrypted backup and {@code restoreIfEmpty}. */
+    void backup() throws GeneralSecurityException, IOException, InterruptedException {
+        var keys = new X25519KeyPairGenerator().generateKeyPair();
+        node.addVolumes(7);
+        api.create(
+                ApiClient.CORE + "/secrets",
+                "{'metadata': {'name': 'identity'}, 'stringData': {'identity': '%s'}}".formatted(keys.getPrivate()));
+        api.create(CLAIMS, """
+                {'metadata': {'name': 'backup'},
+                 'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}
+                """);
+        var volume = "extraVolumes[0].name=backup,extraVolumes[0].persistentVolumeClaim.claimName=backup,"
+                + "extraVolumeMounts[0].name=backup,extraVolumeMounts[0].mountPath=/backup";
+        var release = new Release(node, "kvorum-backup", volume, List.of());
+        release.apply("backup.target=file:///backup,backup.restoreIfEmpty=true,backup.identitySecretName=identity,"
+                + "backup.recipients={" + keys.getPublic() + "}");
+        release.awaitHealthy("a cluster with a backup", 3);
+        awaitBackup(release);
+        release.awaitHealthy("a write after the base snapshot", 3);
+        awaitBackup(release);
+
+        var pods = release.pods();
+        for (var pod : pods.keySet()) {
+            api.delete(CLAIMS + "data-" + pod);
+        }
+        api.delete(PODS);
+        release.awaitNew(pods);
+        release.awaitHealthy("the loss of all volumes", 3);
+        var revision =
+                release.range(release.addresses().get(0), "written", true).text("header.revision");
+        assertThat(Long.parseLong(revision)).as("a restore raises the revision").isGreaterThan(1_000_000_000);
+        awaitBackup(release);
+        release.uninstall();
+    }
+
+    private void awaitBackup(Release release) {
+        node.await("the backup has all writes", () -> {
+            // After its reads, every member has applied all writes.
+            release.assertHealthy(3);
+            var metrics = new ArrayList<List<String>>();
+            for (var address : release.addresses()) {
+                metrics.add(Programs.run("curl", "-sSf", "-m", "10", "http://" + address + ":2381/metrics")
+                        .lines()
+                        .filter(line -> line.startsWith("kvorum_backup_"))
+                        .toList());
+            }
+            assertThat(metrics).anySatisfy(lines -> assertThat(lines)
+                    .contains("kvorum_backup_writing 1", "kvorum_backup_lag_seconds 0", "kvorum_backup_problems 0")
+                    .doesNotContain("kvorum_backup_last_snapshot_timestamp_seconds 0"));
+        });
+    }
+
+    /** Scales a cluster with TLS, restarts it, evicts a pod and deletes a volume. */
+    void scaling() throws IOException, InterruptedException {
+        node.addVolumes(7);
         var client = authority.issue("client");
         var release = new Release(
-                plane,
+                node,
                 "kvorum-tls",
                 "tls.client.issuerRef.name=test,tls.peer.issuerRef.name=test",
                 List.of(
@@ -89,7 +153,7 @@ final class ChartLife {
         defineCertificates();
         release.apply("replicaCount=1");
         issueCertificates();
-        awaitHealthy("one member", release, 1);
+        release.awaitHealthy("one member", 1);
         scale(release, 3);
         scale(release, 5);
         scale(release, 3);
@@ -105,14 +169,17 @@ final class ChartLife {
         // One member comes back with the data of its removed id, and one without data.
         api.delete(CLAIMS + "data-kvorum-tls-4");
         release.apply("replicaCount=5");
-        await("an operator gives up the kept volume", () -> release.approve("kvorum-tls-3"));
-        awaitHealthy("from 3 to 5 members again", release, 5);
+        node.await("an operator gives up the kept volume", () -> assertThat(
+                        release.exec("echo yes | " + TLS_ETCDCTL + " repair approve kvorum-tls-3"))
+                .contains("Approved"));
+        release.awaitHealthy("from 3 to 5 members again", 5);
+        release.uninstall();
     }
 
     private void scale(Release release, int replicas) throws IOException, InterruptedException {
         var before = release.pods();
         release.apply("replicaCount=" + replicas);
-        awaitHealthy("from " + before.size() + " to " + replicas + " members", release, replicas);
+        release.awaitHealthy("from " + before.size() + " to " + replicas + " members", replicas);
         var after = release.pods();
         before.keySet().retainAll(after.keySet());
         assertThat(after).as("the other pods keep running").containsAllEntriesOf(before);
@@ -123,19 +190,19 @@ final class ChartLife {
         var pods = release.pods();
         // Kubernetes would reject the change if the label were in a selector or in a volume claim.
         release.apply("commonLabels.restart=once");
-        awaitNew(release, pods);
-        awaitHealthy("a rolling restart", release, 3);
+        release.writeUntilNew(pods);
+        release.awaitHealthy("a rolling restart", 3);
         assertThat(release.voters()).isEqualTo(voters);
     }
 
     private void evict(Release release) throws IOException, InterruptedException {
         var voters = release.voters();
         var pod = Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
-        await("the budget allows one eviction", () -> assertThat(evict("kvorum-tls-0"))
+        node.await("the budget allows one eviction", () -> assertThat(evict("kvorum-tls-0"))
                 .isEqualTo(201));
         assertThat(evict("kvorum-tls-1")).as("a second eviction").isEqualTo(429);
-        awaitNew(release, pod);
-        awaitHealthy("a new address", release, 3);
+        release.writeUntilNew(pod);
+        release.awaitHealthy("a new address", 3);
         assertThat(release.voters()).isEqualTo(voters);
     }
 
@@ -150,8 +217,8 @@ final class ChartLife {
         var pod = Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
         api.delete(CLAIMS + "data-kvorum-tls-0");
         api.delete(PODS + "kvorum-tls-0");
-        awaitNew(release, pod);
-        awaitHealthy("a deleted volume", release, 3);
+        release.writeUntilNew(pod);
+        release.awaitHealthy("a deleted volume", 3);
         assertThat(release.voters()).as("it has forgotten its promises").doesNotContainValue(id);
     }
 
@@ -163,7 +230,7 @@ final class ChartLife {
                   'versions': [{'name': 'v1', 'served': true, 'storage': true, 'schema': {'openAPIV3Schema':
                    {'type': 'object', 'x-kubernetes-preserve-unknown-fields': true}}}]}}
                 """);
-        await("certificates are known", () -> api.get(ApiClient.group("cert-manager.io") + "/certificates"));
+        node.await("certificates are known", () -> api.get(ApiClient.group("cert-manager.io") + "/certificates"));
     }
 
     /** Does the work of cert-manager. */
@@ -184,38 +251,5 @@ final class ChartLife {
 
     private static String encode(Path file) throws IOException {
         return Base64.getEncoder().encodeToString(Files.readAllBytes(file));
-    }
-
-    private void awaitNew(Release release, Map<String, String> old) throws IOException, InterruptedException {
-        await("new pods for " + old.keySet(), () -> {
-            var pods = release.pods();
-            assertThat(pods.keySet()).containsAll(old.keySet());
-            assertThat(pods.values()).doesNotContainAnyElementsOf(old.values());
-        });
-    }
-
-    private void awaitHealthy(String step, Release release, int replicas) throws IOException, InterruptedException {
-        await(step + ": healthy", () -> release.assertHealthy(replicas));
-        await(step + ": takes writes", () -> release.write(step));
-    }
-
-    /** Lets the kubelet work until an assertion holds. */
-    private void await(String what, Await.Assertion assertion) throws IOException, InterruptedException {
-        Await.every(500)
-                .atMost(TIMEOUT)
-                .until(
-                        () -> what,
-                        () -> {
-                            plane.requireRunning();
-                            kubelet.sync();
-                            try {
-                                assertion.check();
-                                return Optional.<AssertionError>empty();
-                            } catch (AssertionError notYet) {
-                                return Optional.of(notYet);
-                            }
-                        },
-                        Optional::isEmpty);
-        System.out.println(Duration.between(began, Instant.now()).toSeconds() + " s: " + what);
     }
 }

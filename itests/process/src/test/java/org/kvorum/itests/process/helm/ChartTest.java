@@ -6,20 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,13 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
-/** Checks what the chart renders, and runs {@link ChartLife}. */
+/** Checks what the chart renders. {@link PodsCommand} runs it. */
 @Needs(Program.HELM)
-@Order(1) // it takes minutes on one thread
 final class ChartTest {
-
-    private static final int LOG_LINES = 25;
-
     private static final String BACKUP = "backup.target=s3://b/p,backup.recipients={age1a,age1b},"
             + "backup.identitySecretName=key,backup.credentialsSecretName=s3,backup.verifyInterval=24h,"
             + "backup.retention.log=72h,backup.retention.age=0s,backup.retention.count=5,backup.restoreIfEmpty=true,"
@@ -219,37 +209,5 @@ final class ChartTest {
     void monitoringIsThatOfTheDistribution(String value, String file) throws Exception {
         assertThat(render("monitoring." + value + "=true"))
                 .containsIgnoringWhitespaces(Files.readString(Programs.ROOT.resolve("distro/monitoring/" + file)));
-    }
-
-    @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    @Needs({Program.KUBERNETES, Program.NAMESPACES, Program.CURL})
-    void everyChangeEndsHealthy(@TempDir Path directory) throws Exception {
-        var command = new ArrayList<>(Program.ISOLATION);
-        command.addAll(List.of(
-                "env", "HOME=" + directory, System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), ChartLife.class.getName(), directory.toString()));
-        var life = Programs.start(directory.resolve("steps.txt"), command);
-        try {
-            int status = life.waitFor();
-            System.out.println(Files.readString(directory.resolve("steps.txt")));
-            assertThat(status).as(report(directory)).isZero();
-        } finally {
-            life.destroyForcibly().waitFor();
-        }
-    }
-
-    /** Returns the steps, and the end of each log. */
-    private static String report(Path directory) throws IOException {
-        var report = new StringBuilder(Files.readString(directory.resolve("steps.txt")));
-        try (var logs = Files.newDirectoryStream(directory, "*.log")) {
-            for (var log : logs) {
-                var lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
-                report.append("\n== ").append(log.getFileName()).append('\n');
-                report.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())));
-            }
-        }
-        return report.toString();
     }
 }

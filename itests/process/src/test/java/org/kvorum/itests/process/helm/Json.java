@@ -6,8 +6,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A value in a JSON document. A path that does not exist leads to an empty value. */
@@ -41,22 +39,5 @@ record Json(@Nullable JsonElement element) {
         return at(path).element() instanceof JsonArray array
                 ? array.asList().stream().map(Json::new).toList()
                 : List.of();
-    }
-
-    /** Returns the fields of an object that has only texts. */
-    Map<String, String> map(String path) {
-        var fields = new TreeMap<String, String>();
-        if (at(path).element() instanceof JsonObject object) {
-            object.asMap().forEach((name, value) -> fields.put(name, value.getAsString()));
-        }
-        return fields;
-    }
-
-    /** Returns the element of a list that has this {@code name}. */
-    Json named(String path, String name) {
-        return list(path).stream()
-                .filter(item -> item.text("name").equals(name))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(path + " lacks " + name));
     }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 /** Runs other programs, and knows where ours are. */
 final class Programs {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    static final Path DISTRIBUTION = ROOT.resolve("distro/target/kvorum");
     static final String CHART = ROOT.resolve("distro/helm").toString();
 
     private Programs() {}
@@ -32,13 +31,5 @@ final class Programs {
                 .as("%s: %s", List.of(command), result.output())
                 .isZero();
         return result.output();
-    }
-
-    /** Starts a program whose output goes to the end of a file. */
-    static Process start(Path log, List<String> command) throws IOException {
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
     }
 }

@@ -13,16 +13,17 @@ import java.util.TreeMap;
 
 /** An installation of the chart, as its operator and its clients see it. */
 final class Release {
-    /** For a busy machine. */
+    /** The timeouts are for a busy machine. */
     private static final String VALUES =
-            "javaOptions=-XX:TieredStopAtLevel=1,extraArgs={--election-timeout=3000,--heartbeat-interval=300}";
+            "image.registry=localhost,image.tag=test,extraArgs={--election-timeout=3000,--heartbeat-interval=300}";
 
-    private final ControlPlane plane;
+    private final Node node;
     private final ApiClient api;
     private final String name;
     private final String values;
     private final List<String> credentials;
-    private final List<String> written = new ArrayList<>();
+    private final List<String> sent = new ArrayList<>();
+    private final List<String> acknowledged = new ArrayList<>();
 
     /**
      * Installs nothing yet.
@@ -31,9 +32,9 @@ final class Release {
      * @param values as for {@code --set}
      * @param credentials the options of curl for TLS; none without it
      */
-    Release(ControlPlane plane, String name, String values, List<String> credentials) {
-        this.plane = plane;
-        this.api = plane.api();
+    Release(Node node, String name, String values, List<String> credentials) {
+        this.node = node;
+        this.api = node.api();
         this.name = name;
         this.values = values;
         this.credentials = credentials;
@@ -56,10 +57,43 @@ final class Release {
                 String.join(",", VALUES, values, more));
     }
 
-    Programs.Result helm(String... arguments) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("helm", "--kubeconfig=" + plane.kubeconfig()));
+    private static Programs.Result helm(String... arguments) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of("helm", "--namespace=" + ApiClient.NAMESPACE));
         command.addAll(List.of(arguments));
         return Programs.call(command);
+    }
+
+    void uninstall() throws IOException, InterruptedException {
+        var result = helm("uninstall", name);
+        assertThat(result.status()).as(result.output()).isZero();
+        node.await(name + " is uninstalled, after " + acknowledged.size() + " checked writes", () -> assertThat(pods())
+                .isEmpty());
+    }
+
+    /** Waits until other pods have replaced these. */
+    void awaitNew(Map<String, String> old) {
+        node.await("new pods for " + old.keySet(), () -> assertNew(old));
+    }
+
+    /** Like {@link #awaitNew}, but keeps writing. Those writes may fail. */
+    void writeUntilNew(Map<String, String> old) {
+        node.await("new pods for " + old.keySet(), () -> {
+            write();
+            assertNew(old);
+        });
+    }
+
+    private void assertNew(Map<String, String> old) throws IOException, InterruptedException {
+        var pods = pods();
+        assertThat(pods.keySet()).containsAll(old.keySet());
+        assertThat(pods.values()).doesNotContainAnyElementsOf(old.values());
+    }
+
+    void awaitHealthy(String step, int replicas) {
+        node.await(step + ": healthy", () -> {
+            assertHealthy(replicas);
+            write();
+        });
     }
 
     /** Returns the unique id of each pod, by its name. */
@@ -99,34 +133,42 @@ final class Release {
         assertThat(addresses).as("the addresses of the service").hasSize(replicas);
         for (var address : addresses) {
             assertThat(voters(address).keySet()).isEqualTo(pods().keySet());
-            var pairs = call(address, "kv/range", "{\"key\": \"AA==\", \"range_end\": \"AA==\"}")
-                    .list("kvs");
-            assertThat(pairs).map(pair -> pair.text("value")).containsExactlyInAnyOrderElementsOf(written);
+            assertThat(range(address, "written", false).list("kvs"))
+                    .map(pair -> pair.text("value"))
+                    .containsAll(acknowledged)
+                    .isSubsetOf(sent);
         }
     }
 
-    /** Writes a key that every member must have from now on. After a failure, it must be written again. */
-    void write(String text) throws IOException, InterruptedException {
-        var encoded = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-        var addresses = addresses();
-        assertThat(addresses).isNotEmpty();
-        call(addresses.get(0), "kv/put", "{\"key\": \"%1$s\", \"value\": \"%1$s\"}".formatted(encoded));
-        written.add(encoded);
+    /** Reads the keys that begin with {@code directory/} from one member. */
+    Json range(String address, String directory, boolean countOnly) throws IOException, InterruptedException {
+        return call(
+                address,
+                "kv/range",
+                "{'key': '%s', 'range_end': '%s', 'count_only': %s}"
+                        .formatted(encode(directory + "/"), encode(directory + "0"), countOnly));
     }
 
-    /** Approves the repair of a member, with TLS. */
-    void approve(String member) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("sh", "-c", "echo yes | \"$@\"", "sh"));
-        command.add(Programs.DISTRIBUTION.resolve("bin/kvorumctl").toString());
-        command.addAll(credentials);
-        // The certificate has no addresses.
-        command.add("--insecure-skip-tls-verify");
-        command.addAll(List.of("--endpoints=https://" + addresses().get(0) + ":2379", "repair", "approve", member));
-        assertThat(Programs.run(command.toArray(String[]::new))).contains("Approved");
+    /** Writes a new key through the address of the service. If that succeeds, every member must have it from now on. */
+    private void write() throws IOException, InterruptedException {
+        var key = encode("written/" + sent.size());
+        sent.add(key);
+        var service = api.get(ApiClient.CORE + "/services/" + name).text("spec.clusterIP");
+        call(service, "kv/put", "{'key': '%1$s', 'value': '%1$s'}".formatted(key));
+        acknowledged.add(key);
+    }
+
+    private static String encode(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Runs a shell command in the first pod. It must succeed. */
+    String exec(String command) throws IOException, InterruptedException {
+        return Node.exec(ApiClient.NAMESPACE, name + "-0", command);
     }
 
     /** Returns the addresses to which the client service leads. */
-    private List<String> addresses() throws IOException, InterruptedException {
+    List<String> addresses() throws IOException, InterruptedException {
         var path = ApiClient.group("discovery.k8s.io") + "/endpointslices?labelSelector=kubernetes.io/service-name=";
         return api.get(path + name).list("items").stream()
                 .flatMap(slice -> slice.list("endpoints").stream())
@@ -138,7 +180,7 @@ final class Release {
     /** Calls the JSON gateway of one member, under the name of the service. */
     private Json call(String address, String method, String body) throws IOException, InterruptedException {
         var host = name + "." + ApiClient.NAMESPACE + ".svc:2379";
-        var command = new ArrayList<>(List.of("curl", "-sSf", "--noproxy", "*", "-m", "10", "-d", body));
+        var command = new ArrayList<>(List.of("curl", "-sSf", "-m", "10", "-d", body.replace('\'', '"')));
         command.addAll(credentials);
         command.addAll(List.of("--resolve", host + ":" + address));
         command.add((credentials.isEmpty() ? "http://" : "https://") + host + "/v3/" + method);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The Helm chart, with the control plane of Kubernetes and with processes in place of containers. */
+/** What the Helm chart renders, and the chart, the container image and the static pod in real pods. */
 @NullMarked
 package org.kvorum.itests.process.helm;
 
