@@ -29,7 +29,6 @@ public enum Program {
     H2SPEC("h2spec"),
     HELM("helm"),
     JQ("jq"),
-    KUBERNETES("kube-apiserver", "kube-controller-manager", "kube-scheduler", "coredns", "bwrap", "nsenter"),
     /** Also needs a kernel that allows {@link #ISOLATION} for this user. */
     NAMESPACES("unshare", "ip"),
     NSS_TOOLS("certutil", "pk12util"),
