@@ -602,10 +602,9 @@ final class BackupWriterSimTest {
                     .isEqualTo(lost > 0);
         }
         if (lost > 0) {
-            cluster.target()
-                    .objects()
-                    .keySet()
-                    .removeIf(name -> name.startsWith(old) || name.startsWith("timelines/" + old));
+            cluster.target().objects().keySet().removeIf(name -> name.startsWith(old));
+            // Older timelines are polled once a minute.
+            pass(60);
         }
         long revision = work(10, members.get(0));
         assertThat(members).allMatch(member -> problems(member).isEmpty());

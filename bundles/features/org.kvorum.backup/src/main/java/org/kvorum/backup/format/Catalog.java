@@ -167,7 +167,9 @@ public final class Catalog implements AutoCloseable {
                 || rest.chunks().stream()
                         .limit(1)
                         .anyMatch(first -> 1 < rest.chain(first.first() - 1).size())
-                || directories(false).containsAll(List.of(TimelineName.DIRECTORY, timeline.id()));
+                || (directories(false).containsAll(List.of(TimelineName.DIRECTORY, timeline.id()))
+                        && timelines().isEmpty()
+                        && store().directories(timeline.id()).containsAll(List.of("log", "snapshots")));
         if (mounted) {
             begin(timeline);
         }

@@ -161,7 +161,7 @@ record Lineage(
     Optional<String> lost(TimelineName own) {
         var ancestors = own.lineage(all, each -> each.origin() != Origin.RESTORED);
         return others.stream()
-                .filter(other -> other.match == Match.DIFFERENT && other.name.clusterId() == clusterId)
+                .filter(other -> !displaced && other.match == Match.DIFFERENT && other.name.clusterId() == clusterId)
                 .filter(other -> ancestors.contains(other.name.first(all)))
                 .map(other -> other.name.id())
                 .reduce((older, newer) -> newer);

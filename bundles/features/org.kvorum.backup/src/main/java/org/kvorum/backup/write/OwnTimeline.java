@@ -184,10 +184,12 @@ final class OwnTimeline {
     /** Returns the problem that the target has entries which this cluster has lost. */
     Optional<String> loss() throws IOException {
         return Optional.of(ancestry().lost())
-                .filter(id -> all.stream().anyMatch(each -> each.id().equals(id)))
-                .map(id -> "the backup has log entries that this cluster lacks, as after a rollback of its disks."
-                        + " To recover them, use 'kvorumutl restore --timeline " + id + "'. To accept the loss, move"
-                        + " that timeline's directory, and its file in 'timelines', out of the backup");
+                .filter(id -> tracker.others().stream()
+                        .anyMatch(each -> each.name().id().equals(id)))
+                .map(id -> "the backup has log entries that this cluster lacks: its disks were rolled back, or a copy"
+                        + " of it has written there. To recover them, use 'kvorumutl restore --timeline " + id + "'. To"
+                        + " accept the loss, wait for the next snapshot, and move the directory of that timeline out of"
+                        + " the backup; it also has the earlier recovery window");
     }
 
     /**
