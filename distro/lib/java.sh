@@ -109,7 +109,8 @@ has_little_cpu() {
                 [ "$quota" -gt 0 ] && [ "$quota" -le "$period" ] && return
             if { read -r weight <"$group/cpu.weight" && [ "$weight" -lt 100 ]; } ||
                 { read -r weight <"$group/cpu.shares" && [ "$weight" -lt 1024 ]; }; then
-                read -r _ _ _ running _ <"$1/proc/loadavg" && [ "${running%/*}" -gt "$(nproc)" ] && return
+                read -r _ _ _ running _ <"$1/proc/loadavg" &&
+                    [ "${running%/*}" -gt "$(grep -c '^cpu[0-9]' "$1/proc/stat")" ] && return
             fi
             group=${group%/*}
         done

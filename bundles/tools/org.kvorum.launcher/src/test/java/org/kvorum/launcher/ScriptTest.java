@@ -157,6 +157,8 @@ class ScriptTest {
         var files = Map.of(
                 "proc/self/cgroup",
                 group,
+                "proc/stat",
+                "cpu 2\ncpu0 1\ncpu1 1",
                 "proc/loadavg",
                 "0.00 0.00 0.00 " + running + "/9999 1",
                 "sys/fs/cgroup/cpu/cpu.cfs_period_us",
