@@ -178,9 +178,11 @@ final class FileObjects implements ObjectStore {
 
     /** A root that disappears is a lost mount. A new one in its place would be on the member's own disk. */
     private void requireRoot() throws IOException {
+        // Read this first, because another thread may create the root meanwhile.
+        boolean existed = seen.contains(root);
         if (disk.exists(root)) {
             seen.add(root);
-        } else if (seen.contains(root)) {
+        } else if (existed) {
             throw new IOException("the directory " + root + " no longer exists; mount or create it");
         }
     }
