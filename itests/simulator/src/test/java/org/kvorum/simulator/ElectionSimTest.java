@@ -71,7 +71,9 @@ final class ElectionSimTest {
     }
 
     private static void writeWhileIsolated(Duration before, boolean atLeader, boolean canceled) {
-        var cluster = new ScriptedCluster(1, 0, false);
+        // Without pre-vote, the returning member can disrupt elections for longer than the request timeout.
+        var cluster = new ScriptedCluster(
+                Mixture.faults().and(Scenario.PRE_VOTE, true).of(1), Sabotage.NONE);
         var former = cluster.members().stream()
                 .filter(member -> member.isLeader() == atLeader)
                 .findFirst()
