@@ -17,6 +17,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.server.runtime.BatchPacer;
 
@@ -153,11 +154,7 @@ final class LeaseForwarder {
                     .get()
                     .whenComplete((reply, failure) -> change(() -> {
                         singlesSent--;
-                        if (failure == null) {
-                            request.response().complete(reply);
-                        } else {
-                            request.response().completeExceptionally(failure);
-                        }
+                        Futures.complete(request.response(), reply, failure);
                     }));
         }
     }
