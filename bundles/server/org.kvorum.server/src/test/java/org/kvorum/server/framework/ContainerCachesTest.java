@@ -21,7 +21,7 @@ final class ContainerCachesTest {
     private Path directory;
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege.")
     void findsExactlyTheDirectoriesThatACleanStartLoses() throws IOException {
         for (int seed = 0; seed < 60; seed++) {
             var random = new SplittableRandom(seed);
