@@ -11,7 +11,8 @@ import java.util.List;
 /** Runs other programs, and knows where ours are. */
 final class Programs {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    static final String CHART = ROOT.resolve("distro/helm").toString();
+    static final String CHART =
+            System.getProperty("kvorum.chart", ROOT.resolve("distro/helm").toString());
 
     private Programs() {}
 
