@@ -602,6 +602,10 @@ final class BackupWriterSimTest {
                     .isEqualTo(lost > 0);
         }
         if (lost > 0) {
+            // A rule that deletes old objects removes this one first.
+            cluster.target().objects().keySet().removeIf(name -> name.startsWith("timelines/" + old));
+            work(10, members.get(0));
+            assertThat(members).anyMatch(member -> problems(member).contains("restore --timeline " + old));
             cluster.target().objects().keySet().removeIf(name -> name.startsWith(old));
             // Older timelines are polled once a minute.
             pass(60);

@@ -307,6 +307,12 @@ public final class Catalog implements AutoCloseable {
                 : contents(timeline, snapshots, 0).head();
     }
 
+    /** Returns whether the directory of the timeline with this id has a chunk. */
+    public boolean hasChunks(String id) throws IOException {
+        var timeline = TimelineName.ofDirectory(id);
+        return timeline.isPresent() && head(timeline.get()).isPresent();
+    }
+
     /** Deletes the chunks that end before an index, oldest first. Returns their number. */
     public int deleteChunks(TimelineName timeline, long beforeIndex) throws IOException {
         int count = 0;

@@ -57,6 +57,9 @@ final class OwnTimeline {
     /** See {@link Lineage#displaced}. */
     private boolean displaced;
 
+    /** Whether the timeline with lost entries has chunks, although a rule has deleted its name. */
+    private boolean lossIsUnnamed;
+
     /**
      * The result of a poll.
      *
@@ -116,6 +119,7 @@ final class OwnTimeline {
      */
     Poll poll(boolean thorough, boolean wary) throws IOException {
         var from = ancestry();
+        var before = all;
         all = catalog.timelines();
         var deleted = from.timeline().filter(this::wasDeleted);
         if (deleted.isPresent() && catalog.isDirectory() && catalog.renew(deleted.get())) {
@@ -154,6 +158,10 @@ final class OwnTimeline {
             save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), true, from.lost()));
         }
         noteLoss(own.flatMap(lineage::lost).orElse(from.lost()));
+        if (thorough || !all.equals(before)) {
+            var lost = ancestry().lost();
+            lossIsUnnamed = all.stream().noneMatch(each -> each.id().equals(lost)) && catalog.hasChunks(lost);
+        }
         var rivals = own.map(name -> lineage.rivals(name, Map.of())).orElse(List.of());
         return new Poll(
                 Set.copyOf(writers),
@@ -184,8 +192,9 @@ final class OwnTimeline {
     /** Returns the problem that the target has entries which this cluster has lost. */
     Optional<String> loss() throws IOException {
         return Optional.of(ancestry().lost())
-                .filter(id -> tracker.others().stream()
-                        .anyMatch(each -> each.name().id().equals(id)))
+                .filter(id -> lossIsUnnamed
+                        || tracker.others().stream()
+                                .anyMatch(each -> each.name().id().equals(id)))
                 .map(id -> "the backup has log entries that this cluster lacks: its disks were rolled back, or a copy"
                         + " of it has written there. To recover them, use 'kvorumutl restore --timeline " + id + "'. To"
                         + " accept the loss, wait for the next snapshot, and move the directory of that timeline out of"
