@@ -23,9 +23,14 @@ public final class TimeArguments {
     private static final Pattern TIME = Pattern.compile("(?<date>.{5,16}?)[T ]"
             + "(?<clock>(?:\\d\\d:\\d\\d:\\d\\d|\\d{6})(?:[.,](?<fraction>\\d{1,9}))?|\\d\\d:\\d\\d)(?<half> [AP]M|)"
             + "(?<year> \\d{4}|) ?(?<offset>[+-]\\d\\d(?::?\\d\\d)?|) ?(?<name>Z|[A-Z]{3,5}|)(?<lateYear> \\d{4}|)");
-    private static final DateTimeFormatter DATE = strict("[EEE[,] ][uuuu-MM-dd][uuuuMMdd][MMM d uuuu][d MMM uuuu]");
+    private static final DateTimeFormatter DATE =
+            strict("[EEE[,] ][uuuu-MM-dd][uuuu/MM/dd][uuuuMMdd][MMM d uuuu][d MMM uuuu]");
     private static final DateTimeFormatter CLOCK = strict("[hh:mm[:ss] a][HH:mm[:ss]][HHmmss]");
     private static final Pattern DAYS = Pattern.compile("(?<![\\d.])(\\d{1,6})([dw])");
+
+    /** What Go and Java print after an offset: a numeric zone name, the monotonic clock, or a zone ID. */
+    private static final Pattern SUFFIX =
+            Pattern.compile("((?<= [+-]\\d{4}) [+-]\\d{2,4}|(?<=[+-]\\d\\d:\\d\\d|Z)\\[[\\w/+-]+])?( m=[+-][\\d.]+)?$");
 
     private TimeArguments() {}
 
@@ -38,7 +43,7 @@ public final class TimeArguments {
      */
     public static Instant parse(String text, Instant now, @Nullable ZoneId zone) {
         var plain = text.strip().replaceAll(" +", " ");
-        var time = TIME.matcher(plain.toUpperCase(Locale.ROOT));
+        var time = TIME.matcher(SUFFIX.matcher(plain).replaceFirst("").toUpperCase(Locale.ROOT));
         try {
             if (plain.matches("@\\d{1,10}(\\.\\d{1,9})?")) {
                 return Instant.EPOCH.plus(Duration.parse("PT" + plain.substring(1) + "S"));
@@ -55,13 +60,18 @@ public final class TimeArguments {
             }
         } catch (DateTimeException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is neither a time, such as 2026-03-01T14:05:00Z, nor a duration, such as 10m", e);
+                    "\"" + text + "\" is neither a time, such as 2026-03-01T14:05:00Z or @1772373900,"
+                            + " nor a duration, such as 10m",
+                    e);
         }
         throw new IllegalArgumentException(
                 "the UTC offset of \"" + text + "\" is ambiguous; specify it as a number, such as +01:00");
     }
 
-    /** An abbreviation such as CST has several meanings. Daylight saving time repeats and skips local times. */
+    /**
+     * An abbreviation such as CST has several meanings, so only those of the given zone count. Daylight saving time
+     * repeats and skips local times.
+     */
     private static List<ZoneOffset> offsets(LocalDateTime local, String offset, String name, @Nullable ZoneId zone) {
         if (name.matches("Z|UTC|GMT")) {
             return offset.matches("[-+:0]*") ? List.of(ZoneOffset.UTC) : List.of();
@@ -69,7 +79,13 @@ public final class TimeArguments {
         if (!offset.isEmpty()) {
             return List.of(ZoneOffset.of(offset));
         }
-        return name.isEmpty() && zone != null ? zone.getRules().getValidOffsets(local) : List.of();
+        if (zone == null) {
+            return List.of();
+        }
+        return zone.getRules().getValidOffsets(local).stream()
+                .filter(each -> name.isEmpty()
+                        || name.equals(strict("z").format(local.toInstant(each).atZone(zone))))
+                .toList();
     }
 
     private static DateTimeFormatter strict(String pattern) {

@@ -25,6 +25,8 @@ class TimeArgumentsTest {
         "2026-03-01T10:05:07-03:00, 2026-03-01T13:05:07Z",
         "2026-03-01T10:05:07, 2026-03-01T09:05:07Z",
         "2026-07-01 10:05, 2026-07-01T08:05:00Z",
+        "2026-10-25 02:30 CEST, 2026-10-25T00:30:00Z",
+        "2026-10-25 02:30 CET, 2026-10-25T01:30:00Z",
         "1d, 2026-02-28T12:00:00Z",
         "2d3h, 2026-02-27T09:00:00Z",
         "1w, 2026-02-22T12:00:00Z",
@@ -61,15 +63,22 @@ class TimeArgumentsTest {
                 "EEE MMM d HH:mm:ss uuuu xx",
                 "EEE, dd MMM uuuu HH:mm:ss xx",
                 "EEE, dd MMM uuuu HH:mm:ss z",
+                "uuuu-MM-dd HH:mm:ss.SSS xx z 'm=+0.001'",
+                "uuuu-MM-dd HH:mm:ss xx x",
+                "uuuu-MM-dd'T'HH:mm:ssXXX'['VV']'",
+                "uuuu/MM/dd HH:mm:ss z",
                 "uuuuMMdd'T'HHmmss.SSSXX"
             })
-    void readsWhatToolsPrintUnlessTheZoneIsOnlyAnAbbreviation(String pattern) {
+    void readsWhatToolsPrintUnlessTheZoneIsAForeignAbbreviation(String pattern) {
         var format = DateTimeFormatter.ofPattern(pattern, Locale.US);
         for (var zone : List.of("UTC", "GMT", "Europe/Berlin", "America/Chicago", "Asia/Kolkata")) {
             for (int i = 0; i < 48; i++) {
                 var time = NOW.plusSeconds(i * (193 * 3600L + 61)).plusMillis(pattern.contains("S") ? i : 0);
                 var text = format.format(time.atZone(ZoneId.of(zone)));
-                if (zone.contains("/") && !pattern.matches(".*[xX].*")) {
+                assertThat(TimeArguments.parse(text, NOW, ZoneId.of(zone)))
+                        .as(text)
+                        .isEqualTo(time);
+                if (zone.contains("/") && !zone.equals(BERLIN.getId()) && !pattern.matches(".*[xX].*")) {
                     assertAmbiguous(text);
                 } else {
                     assertThat(TimeArguments.parse(text, NOW, BERLIN)).as(text).isEqualTo(time);
@@ -82,6 +91,7 @@ class TimeArgumentsTest {
     void neverGuessesAnOffset() {
         assertAmbiguous("2026-10-25 02:30");
         assertAmbiguous("2026-03-29 02:30");
+        assertAmbiguous("2026-07-01 10:00 CET");
         assertAmbiguous("2026-03-01 10:00 +0100 UTC");
         assertThatThrownBy(() -> TimeArguments.parse("2026-03-01 10:00", NOW, null))
                 .hasMessageContaining("is ambiguous");
@@ -109,6 +119,7 @@ class TimeArgumentsTest {
                 "2026-03-01 13:00 AM",
                 "2026-03-01 10:00 UTC+3",
                 "2026-03-01 10:00 0100",
+                "2026-03-01T10:00[Asia/Tokyo]",
                 "+10m",
                 "--10m",
                 "yesterday",
