@@ -5,6 +5,8 @@ name: Gate
 on:
   schedule:
     - cron: '17 1 * * *'
+    # only the soak test, long enough to find leaks
+    - cron: '17 9 * * 0'
   workflow_call:
   workflow_dispatch:
     inputs:
@@ -51,11 +53,12 @@ jobs:
       - env:
           MINUTES: ${{ inputs.minutes || (github.event_name == 'schedule' && 300 || 90) }}
           SEED: ${{ inputs.seed || github.run_id }}
+          STEPS: ${{ github.event.schedule == '17 9 * * 0' && 'build,soak' || '' }}
           ARM64: ${{ steps.arm64.outputs.path }}
         run: |
           sudo cp -R . /kvorum
           sudo -H env "PATH=$PATH" "KVORUM_JAVA_HOME=$JAVA_HOME_25_X64" "KVORUM_ARM64_JAVA_HOME=$ARM64" \
-            "JAVA_HOME=$JAVA_HOME" /kvorum/itests/gate --minutes "$MINUTES" --seed "$SEED"
+            "JAVA_HOME=$JAVA_HOME" /kvorum/itests/gate --minutes "$MINUTES" --seed "$SEED" ${STEPS:+"$STEPS"}
       - if: always()
         run: sudo chmod -R a+rX /kvorum
       - if: always()

@@ -27,8 +27,8 @@ final class GateTest {
             operator                         | 7 sequences, 0 failed      | 1  | 1 | Not passed: operator
             operator                         | 0 sequences, 0 failed      | 0  | 1 | ran no case
             operator --allow-skip operator   | 7 sequences, 0 failed      | 77 | 1 | Not passed: operator
-            operator-short                   | 9 of 9 sequences, 0 failed | 0  | 0 | 9 of 9 sequences, complete
-            operator-short                   | 7 of 9 sequences, 0 failed | 3  | 0 | 7 of 9 sequences, INCOMPLETE
+            operator-short                   | 9 of 9 sequences, 0 failed | 0  | 0 | 9 of 9 sequences
+            operator-short                   | 7 of 9 sequences, 0 failed | 3  | 1 | Not passed: operator-short
             operator-short                   | 7 of 9 sequences, 0 failed | 1  | 1 | Not passed: operator-short
             operator wine                    | 7 sequences, 0 failed      | 0  | 1 | no Wine (not in --allow-skip)
             operator wine --allow-skip wine  | 7 sequences, 0 failed      | 0  | 0 | PASSED IN PART
