@@ -29,7 +29,7 @@ final class WritingTest {
 
     /** The names of what is generated, copied from elsewhere, or not text. */
     private static final Pattern SKIPPED =
-            Pattern.compile("target|corpus|mvnw.*|\\.(?!ci|github).*|.*\\.(etcd|db|jar|jfr|png|proto|txt|log|pyc)");
+            Pattern.compile("target|corpus|mvnw.*|\\.(?!ci|github).*|.*\\.(etcd|db|gz|jar|jfr|png|proto|txt|log|pyc)");
 
     private static final Pattern COMMENT = Pattern.compile("\\s*(//|/\\*|\\* |#|<!--).*");
     private static final Pattern FENCED = Pattern.compile("(?ms)^ *```.*?^ *```$");
