@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +30,7 @@ import org.kvorum.proto.etcdserverpb.TxnRequest;
  * that still has the keys, compacts, and accepts writes again. {@code -Dkvorum.cases=REGEX} selects other cases.
  */
 @Tag("full")
-@Execution(ExecutionMode.SAME_THREAD)
+@Order(4) // it takes a minute on one thread
 final class FullHeapTest {
     private enum Keys {
         SHORT,
@@ -45,6 +46,7 @@ final class FullHeapTest {
     }
 
     @TestFactory
+    @Execution(ExecutionMode.SAME_THREAD)
     List<DynamicTest> aFullMemberCanBeEmptied(@TempDir Path directory) {
         var tests = new ArrayList<DynamicTest>();
         for (var engine : Search.ENGINES) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.DynamicContainer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Four times the data takes a member at most about four times the steps. {@link Search} has the cases. */
 @Tag("full")
-@Execution(ExecutionMode.SAME_THREAD)
+@Order(4) // it takes a minute on one thread
 final class LinearWorkTest {
     private static final List<String> SAMPLE = List.of(
             "bbolt/medium/grpc/(Range|RangeStream)(.revision|.keys_only|.sort_target=MOD)?/writing",
@@ -33,6 +34,7 @@ final class LinearWorkTest {
     private static final long IDLE_STEPS_PER_SECOND = 200_000;
 
     @TestFactory
+    @Execution(ExecutionMode.SAME_THREAD)
     List<DynamicContainer> stepsAreLinearInTheData(@TempDir Path directory) throws IOException {
         var tests = new ArrayList<DynamicContainer>();
         for (var group : Search.select(List.of(Consumers.FAST, Consumers.WRITING), SAMPLE)) {

@@ -17,15 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
 /** Runs the tests of the console's JavaScript in a browser, against the files that a member serves. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Execution(ExecutionMode.SAME_THREAD)
 @Needs(Program.CHROMIUM)
 final class ConsoleValuesTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/console");
