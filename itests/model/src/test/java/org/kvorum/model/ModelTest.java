@@ -78,7 +78,7 @@ final class ModelTest {
     }
 
     private String checkReproposal(String mistake) throws IOException, InterruptedException {
-        return run("Reproposal", """
+        return run("Reproposal", mistake.equals("none"), """
                 SPECIFICATION Spec
                 CONSTANTS MaxTerm = %d Mistake = "%s"
                 INVARIANTS AppliedAtMostOnce
@@ -87,15 +87,17 @@ final class ModelTest {
 
     private String check(String initialMembers, int entries, int crashes, String mistake)
             throws IOException, InterruptedException {
-        return run("Kvorum", """
+        return run("Kvorum", mistake.equals("none") || crashes > 0, """
                 SPECIFICATION Spec
                 CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 InitialMembers = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
                 INVARIANTS LocalReadsAreFresh ConfirmedReadsAreFresh OneLeaderInATerm CommittedEntriesAgree
-                """.formatted(initialMembers, entries, crashes, mistake));
+                """.formatted(
+                        initialMembers, entries, crashes, mistake));
     }
 
     /** Returns the output of TLC. It runs in a process of its own, because it keeps its state in static fields. */
-    private String run(String module, String configuration) throws IOException, InterruptedException {
+    private String run(String module, boolean longSearch, String configuration)
+            throws IOException, InterruptedException {
         try (var model = Objects.requireNonNull(ModelTest.class.getResourceAsStream("/" + module + ".tla"))) {
             Files.copy(model, directory.resolve(module + ".tla"), StandardCopyOption.REPLACE_EXISTING);
         }
@@ -105,6 +107,7 @@ final class ModelTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseParallelGC",
                         "-Xmx1g",
+                        "-XX:TieredStopAtLevel=" + (longSearch ? 4 : 1),
                         "-Djava.io.tmpdir=" + directory,
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -44,8 +44,8 @@ record Checkout(Path directory) {
     ProcessBuilder shell(String lines) {
         var builder = new ProcessBuilder("sh", "-ec", lines).directory(directory.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
-        builder.environment().remove("MAVEN_ARGS");
+        builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m");
+        builder.environment().put("MAVEN_ARGS", "-DargLine=-XX:TieredStopAtLevel=1");
         builder.environment().remove("MAVEN_PROJECTBASEDIR");
         return builder;
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
+import org.kvorum.itests.support.ShortLived;
 
 /** A single member of a distribution, used over JSON. Ends with the virtual machine that started it. */
 final class Member implements AutoCloseable {
@@ -46,7 +47,7 @@ final class Member implements AutoCloseable {
         environment.put("ETCD_LISTEN_PEER_URLS", peerUrl);
         environment.put("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerUrl);
         environment.put("ETCD_INITIAL_CLUSTER", "default=" + peerUrl);
-        environment.put("KVORUM_ARCHIVE", "no");
+        environment.put("KVORUM_JAVA_OPTS", ShortLived.JAVA_OPTIONS);
         process.spawn(program);
     }
 

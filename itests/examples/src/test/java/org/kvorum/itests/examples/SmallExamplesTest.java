@@ -20,7 +20,7 @@ class SmallExamplesTest {
         var bin = Checkout.setting("distribution").resolve("bin");
         checkout.script("kvorum", "exec '" + bin.resolve("kvorum") + "' \"$@\"");
         checkout.run(afterInstall(page.with("./mvnw")));
-        var path = "export KVORUM_ARCHIVE=no PATH='" + bin + "':$PATH\n";
+        var path = "export PATH='" + bin + "':$PATH\n";
 
         try (var member = new Member(checkout.directory(), checkout.shell("exec " + page.with("./kvorum")))) {
             member.awaitReady().awaitLine("keeping 10 changes");

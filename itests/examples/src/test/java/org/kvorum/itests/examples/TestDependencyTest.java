@@ -32,7 +32,7 @@ class TestDependencyTest {
                 """);
         var list = " org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath -Dmdep.outputFile=";
 
-        assertThat(checkout.run("./mvnw -DargLine=-XX:TieredStopAtLevel=1 test" + list + "test.path"))
+        assertThat(checkout.run("./mvnw test" + list + "test.path"))
                 .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0")
                 .containsOnlyOnce("Netty started on port");
         checkout.run("./mvnw -DincludeScope=runtime" + list + "main.path");

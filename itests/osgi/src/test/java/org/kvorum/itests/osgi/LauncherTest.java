@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.singleton.Journal;
 import org.kvorum.itests.support.Await;
+import org.kvorum.itests.support.ShortLived;
 
 /** The program as users start it: with all bundles on one class path, or with a class loader for each. */
 class LauncherTest {
@@ -184,8 +184,7 @@ class LauncherTest {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         seat.directory().resolve("log").toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
-        builder.environment()
-                .putAll(Map.of("KVORUM_ARCHIVE", "no", "KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + options));
+        builder.environment().put("KVORUM_JAVA_OPTS", ShortLived.JAVA_OPTIONS + " " + options);
         builder.environment().put("KVORUM_CACHE_DIR", directory.resolve("cache").toString());
         var process = builder.start();
         processes.add(process);

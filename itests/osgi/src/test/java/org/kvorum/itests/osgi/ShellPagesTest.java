@@ -31,6 +31,7 @@ import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.ShellClient;
+import org.kvorum.itests.support.ShortLived;
 
 /**
  * Runs the {@code kvorum>} lines of all pages, and the {@code $} lines of the pages about the shell and about plugins.
@@ -290,8 +291,7 @@ class ShellPagesTest {
                 .redirectOutput(directory.resolve(output).toFile());
         var variables = builder.environment();
         variables.put("PATH", Distribution.home().resolve("bin") + ":" + variables.get("PATH"));
-        variables.put("KVORUM_ARCHIVE", "no");
-        variables.put("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        variables.put("KVORUM_JAVA_OPTS", ShortLived.JAVA_OPTIONS);
         variables.put("ETCD_ISOLATE_BUNDLES", String.valueOf(isolated));
         seat.properties().forEach((name, value) -> variables.put(variable(name), value));
         variables.remove("ETCD_DATA_DIR");

@@ -24,6 +24,7 @@ import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
+import org.kvorum.itests.support.ShortLived;
 
 /**
  * The end of the process as a service manager sees it. Java and shells report both the signal TERM and the status 143
@@ -42,7 +43,7 @@ class ExitTest {
             List.of("unshare", "--user", "--map-root-user", "--pid", "--mount-proc", "--kill-child");
 
     private final int[] ports = FreePorts.of(3);
-    private final Map<String, String> variables = new HashMap<>(Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1"));
+    private final Map<String, String> variables = new HashMap<>(Map.of("KVORUM_JAVA_OPTS", ShortLived.JAVA_OPTIONS));
 
     @TempDir
     private Path directory;

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
+import org.kvorum.itests.support.ShortLived;
 
 /** Limits and signals from shells, supervisors and log rotation. */
 @Tag("full")
@@ -123,7 +124,7 @@ class HostileEnvironmentTest {
     @ValueSource(booleans = {false, true})
     void theConsoleWorksWithoutATemporaryDirectory(boolean isolated) throws Exception {
         var file = Files.createFile(directory.resolve("no-directory"));
-        startAfter("export KVORUM_JAVA_OPTS='-Dkvorum.isolated=" + isolated + " -Djava.io.tmpdir=" + file + "'");
+        startWith("-Dkvorum.isolated=" + isolated + " -Djava.io.tmpdir=" + file);
 
         Await.every(200)
                 .atMost(Duration.ofMinutes(1))
@@ -186,8 +187,7 @@ class HostileEnvironmentTest {
 
     @Test
     void aSmallMemberOnALargeHostServesManyConnections() throws Exception {
-        startAfter(
-                "export KVORUM_JAVA_OPTS='-Xmx128m -Dio.netty.maxDirectMemory=33554432 -XX:ActiveProcessorCount=256'");
+        startWith("-Xmx128m -Dio.netty.maxDirectMemory=33554432 -XX:ActiveProcessorCount=256");
         var preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);
         // The event loops take the connections in turn, and each keeps its buffers.
         for (int i = 0; i < 256; i++) {
@@ -276,6 +276,10 @@ class HostileEnvironmentTest {
     }
 
     /** Starts the member from a shell that has run a command first, for example to set limits. */
+    private void startWith(String javaOptions) throws IOException {
+        startAfter("export KVORUM_JAVA_OPTS='" + ShortLived.JAVA_OPTIONS + " " + javaOptions + "'");
+    }
+
     private void startAfter(String command) throws IOException {
         prepareAfter(command);
         member.start();

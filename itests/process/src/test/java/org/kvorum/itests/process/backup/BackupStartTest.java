@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
+import org.kvorum.itests.support.ShortLived;
 
 /** The launcher loads only what the backup needs, and that works wherever a member runs. */
 final class BackupStartTest {
@@ -74,7 +75,7 @@ final class BackupStartTest {
         var sts = tokenService(tokens);
         var variables = Map.of(
                 "KVORUM_JAVA_OPTS",
-                "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + Files.createFile(directory.resolve("no-directory")),
+                ShortLived.JAVA_OPTIONS + " -Djava.io.tmpdir=" + Files.createFile(directory.resolve("no-directory")),
                 "AWS_REGION",
                 "us-east-1",
                 "AWS_ROLE_ARN",
