@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -177,9 +178,12 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Waits for a line of this start's log that contains the text. */
     public void awaitLine(String text, Duration timeout) {
+        var searched = new AtomicLong(-1);
         try {
-            await(Await.every(5).atMost(timeout), "line with \"" + text + "\"", () -> log().stream()
-                    .anyMatch(line -> line.contains(text)));
+            await(Await.every(10).atMost(timeout), "line with \"" + text + "\"", () -> {
+                long size = Files.size(logFile());
+                return searched.getAndSet(size) != size && log().stream().anyMatch(line -> line.contains(text));
+            });
         } catch (AssertionError e) {
             close();
             throw e;

@@ -360,7 +360,7 @@ public final class KvorumCluster implements AutoCloseable {
 
     /** Repeats the attempt until there is a result. */
     public static <T> T await(String what, Duration timeout, Attempt<T> attempt) {
-        return Await.every(20)
+        return Await.every(100)
                 .atMost(timeout)
                 .ignoring(e -> e instanceof ExecutionException || e instanceof TimeoutException)
                 .until(() -> what, attempt::get, Optional::isPresent)

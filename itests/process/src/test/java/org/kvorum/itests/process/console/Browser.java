@@ -73,6 +73,9 @@ final class Browser implements AutoCloseable {
                         "--headless=new",
                         "--no-sandbox",
                         "--disable-gpu",
+                        // Without a GPU, animations and the hidden pages of the browser's own interface are expensive.
+                        "--force-prefers-reduced-motion",
+                        "--disable-features=PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup",
                         "--disable-quic",
                         "--disable-dev-shm-usage",
                         "--no-first-run",
