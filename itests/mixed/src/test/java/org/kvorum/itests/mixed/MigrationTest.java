@@ -34,7 +34,7 @@ class MigrationTest {
     void noKeyIsLostOnTheWayThereAndBack() throws Exception {
         var initialMembers = List.of(Kind.OLDER_ETCD, Kind.OLDER_ETCD, Kind.OLDER_ETCD);
         try (var cluster = MixedCluster.found(directory, initialMembers, MigrationTest::flags);
-                var writer = new Writer(cluster)) {
+                var writer = new Writer(cluster, Duration.ofMillis(20))) {
             writer.start();
             replace(cluster, Kind.KVORUM, 3);
             cluster.checkEqual();
@@ -52,6 +52,7 @@ class MigrationTest {
                 member.restart();
             }
             cluster.awaitClusterVersion("3.7");
+            writer.awaitMore(100);
             writer.stop();
             cluster.checkEqual();
             writer.checkAll(cluster);
@@ -63,7 +64,7 @@ class MigrationTest {
     @CsvSource({"ETCD, 1", "OLDER_ETCD, 3"})
     void bothProgramsStartOnTheSameDataDirectory(Kind etcd, int size) throws Exception {
         try (var cluster = MixedCluster.found(directory, Collections.nCopies(size, etcd), Kind::eagerSnapshots);
-                var writer = new Writer(cluster)) {
+                var writer = new Writer(cluster, Duration.ZERO)) {
             writer.start();
             for (var program : List.of(Kind.KVORUM, etcd, Kind.KVORUM, etcd)) {
                 for (int i = 0; i < size; i++) {
@@ -104,12 +105,14 @@ class MigrationTest {
     /** Writes one key after the other, and repeats each write until it is acknowledged. */
     private static final class Writer implements AutoCloseable {
         private final MixedCluster cluster;
+        private final Duration pause;
         private final AtomicBoolean ended = new AtomicBoolean();
         private final AtomicInteger acknowledged = new AtomicInteger();
         private final Thread thread = new Thread(this::write, "writer");
 
-        Writer(MixedCluster cluster) {
+        Writer(MixedCluster cluster, Duration pause) {
             this.cluster = cluster;
+            this.pause = pause;
         }
 
         void start() {
@@ -132,6 +135,7 @@ class MigrationTest {
                             .get(5, TimeUnit.SECONDS);
                     next++;
                     acknowledged.set(next);
+                    Waiting.pause(pause);
                 } catch (Exception tryTheNext) {
                     Waiting.pause(Duration.ofMillis(20));
                 }

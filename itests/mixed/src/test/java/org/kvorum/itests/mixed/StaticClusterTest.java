@@ -186,15 +186,17 @@ class StaticClusterTest {
                 get(member.client()
                         .getKVClient()
                         .put(
-                                bytes("short"),
+                                bytes("short/" + member.name()),
                                 bytes("v"),
                                 PutOption.builder().withLeaseId(id).build()));
-                assertThat(get(member.client().getKVClient().get(bytes("short")))
+                assertThat(get(member.client().getKVClient().get(bytes("short/" + member.name())))
                                 .getCount())
                         .isEqualTo(1);
+            }
+            for (var member : cluster.members()) {
                 Waiting.until(
                         "the key of a lease that ran out is gone",
-                        () -> get(member.client().getKVClient().get(bytes("short")))
+                        () -> get(member.client().getKVClient().get(bytes("short/" + member.name())))
                                 .getCount(),
                         count -> count == 0);
             }
