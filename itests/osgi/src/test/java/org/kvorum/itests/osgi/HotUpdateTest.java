@@ -35,19 +35,15 @@ class HotUpdateTest {
 
     @Test
     @Tag("full")
-    void clientApiIsStoppedAndStarted() throws Exception {
-        underLoad("org.kvorum.rpc", HotUpdateTest::stopAndStart);
+    void bundlesAreStoppedAndStarted() throws Exception {
+        underLoad(
+                List.of("org.kvorum.rpc", "org.kvorum.lock", "org.kvorum.watch", "org.kvorum.metrics"),
+                HotUpdateTest::stopAndStart);
     }
 
     @Test
     void clientApiIsUpdated() throws Exception {
         underLoad("org.kvorum.rpc", this::update);
-    }
-
-    @Test
-    @Tag("full")
-    void lockIsStoppedAndStarted() throws Exception {
-        underLoad("org.kvorum.lock", HotUpdateTest::stopAndStart);
     }
 
     @Test
@@ -63,12 +59,6 @@ class HotUpdateTest {
                 assertThat(other).succeedsWithin(KvorumFramework.TIMEOUT);
             }
         });
-    }
-
-    @Test
-    @Tag("full")
-    void watchIsStoppedAndStarted() throws Exception {
-        underLoad("org.kvorum.watch", HotUpdateTest::stopAndStart);
     }
 
     @Test
@@ -97,12 +87,6 @@ class HotUpdateTest {
 
     @Test
     @Tag("full")
-    void metricsAreStoppedAndStarted() throws Exception {
-        underLoad("org.kvorum.metrics", HotUpdateTest::stopAndStart);
-    }
-
-    @Test
-    @Tag("full")
     void metricsAreUpdatedAndServedAgain() throws Exception {
         underLoad("org.kvorum.metrics", (framework, bundle) -> {
             assertThat(metrics(framework)).contains("etcd_server_has_leader 1");
@@ -114,20 +98,14 @@ class HotUpdateTest {
 
     @Test
     @Tag("full")
-    void engineThatIsNotInUseIsUpdated() throws Exception {
-        underLoad("org.kvorum.storage.memory", this::update);
-    }
-
-    @Test
-    @Tag("full")
-    void updatingDiscoveryAfterTheStartHasNoEffect() throws Exception {
-        underLoad("org.kvorum.discovery.fixed", this::update);
+    void bundlesThatAreNotInUseAreUpdated() throws Exception {
+        underLoad(List.of("org.kvorum.storage.memory", "org.kvorum.discovery.fixed"), this::update);
     }
 
     @Test
     void memberRestartsWithAnUpdatedPartAndLosesNothing() throws Exception {
         try (var framework = start()) {
-            exchangeUnderLoad(framework, "org.kvorum.mvcc", this::update);
+            exchangeUnderLoad(framework, List.of("org.kvorum.mvcc"), this::update);
         }
     }
 
@@ -136,7 +114,7 @@ class HotUpdateTest {
     void allThatNeedsALibraryThatIsUpdatedIsRefreshedAndNothingIsLost() throws Exception {
         try (var framework = start()) {
             var member = framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.KvorumMember");
-            exchangeUnderLoad(framework, "org.kvorum.bytes", this::update);
+            exchangeUnderLoad(framework, List.of("org.kvorum.bytes"), this::update);
             assertThat(framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.KvorumMember"))
                     .isNotSameAs(member);
         }
@@ -163,16 +141,20 @@ class HotUpdateTest {
         return KvorumFramework.start(Seat.free(directory, "m")).awaitReady();
     }
 
-    /** Checks that the member keeps running during the exchange. */
     private void underLoad(String symbolicName, Exchange exchange) throws Exception {
+        underLoad(List.of(symbolicName), exchange);
+    }
+
+    /** Checks that the member keeps running while one bundle after the other is exchanged. */
+    private void underLoad(List<String> symbolicNames, Exchange exchange) throws Exception {
         try (var framework = start()) {
             var before = status(framework);
-            exchangeUnderLoad(framework, symbolicName, exchange);
+            exchangeUnderLoad(framework, symbolicNames, exchange);
             assertUninterrupted(framework, before);
         }
     }
 
-    private static void exchangeUnderLoad(KvorumFramework framework, String symbolicName, Exchange exchange)
+    private static void exchangeUnderLoad(KvorumFramework framework, List<String> symbolicNames, Exchange exchange)
             throws Exception {
         var seen = new SeenEvents();
         List<Writer.Write> acknowledged;
@@ -181,9 +163,11 @@ class HotUpdateTest {
                 var watcher = watching.watch("w/", seen)) {
             try (var writer = Writer.start(writing, "w/")) {
                 writer.awaitMore(WRITES);
-                exchange.of(framework, framework.bundle(symbolicName));
-                framework.awaitReady();
-                writer.awaitMore(WRITES);
+                for (var symbolicName : symbolicNames) {
+                    exchange.of(framework, framework.bundle(symbolicName));
+                    framework.awaitReady();
+                    writer.awaitMore(WRITES);
+                }
                 acknowledged = writer.end();
             }
             long last = writing.put("w/last", "value");

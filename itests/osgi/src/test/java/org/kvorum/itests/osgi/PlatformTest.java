@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
 import org.kvorum.itests.support.Await;
@@ -57,7 +58,36 @@ class PlatformTest {
     }
 
     @Test
-    void commandsOfEtcdctlRunOnTheMember() throws Exception {
+    void theShellWorksOnKeysAndUsers() throws Throwable {
+        inOneFramework(
+                this::commandsOfEtcdctlRunOnTheMember,
+                this::keysAndBundlesAreCompletedAndTablesFitTheTerminal,
+                this::valuesAreStoredAsTypedOrRefused,
+                this::anotherShellStoresValuesAsTypedAndKeepsItsOwnSettings,
+                this::kvorumsCommandsArePreferred,
+                this::usersAndRolesAreManagedWithoutAPassword);
+    }
+
+    @Test
+    void theShellShowsAndChangesThePlatform() throws Throwable {
+        inOneFramework(
+                this::theConsensusStateIsShown,
+                this::theShellGreetsExplainsAndFailsInPlainWords,
+                this::theSettingsAreDescribedForTools,
+                this::aBundleAddsAPageToTheConsoleInTheBrowser,
+                this::theDataIsMovedToAnotherEngine,
+                this::bundlesAreChangedByNumber);
+    }
+
+    /** Starting a framework takes much longer than these checks. Each begins without keys. */
+    private void inOneFramework(Executable... checks) throws Throwable {
+        for (var check : checks) {
+            assertThat(shell.run("del '' --from-key")).matches("\\d+\n");
+            check.execute();
+        }
+    }
+
+    private void commandsOfEtcdctlRunOnTheMember() throws Exception {
         assertThat(shell.run("put greeting hello")).isEqualTo("OK\n");
         assertThat(shell.run("get greeting")).isEqualTo("greeting\nhello\n");
         assertThat(shell.run("get greeting --json")).contains("\"kvs\":[{\"key\":\"Z3JlZXRpbmc=\"");
@@ -82,8 +112,7 @@ class PlatformTest {
         assertThat(shell.run("put")).contains("KEY is missing");
     }
 
-    @Test
-    void keysAndBundlesAreCompletedAndTablesFitTheTerminal() throws Exception {
+    private void keysAndBundlesAreCompletedAndTablesFitTheTerminal() throws Exception {
         shell.run("put a/b/1 v ; put a/b/2 v ; put a/c v ; put 'a/with space' v ; put b v");
 
         assertThat(shell.complete("get ")).containsExactly("a/", "b");
@@ -103,8 +132,7 @@ class PlatformTest {
         }
     }
 
-    @Test
-    void kvorumsCommandsArePreferred() throws Exception {
+    private void kvorumsCommandsArePreferred() throws Exception {
         framework
                 .context()
                 .registerService(
@@ -116,8 +144,7 @@ class PlatformTest {
         assertThat(shell.run("gogo:put a b")).isEqualTo("ab\n");
     }
 
-    @Test
-    void valuesAreStoredAsTypedOrRefused() throws Exception {
+    private void valuesAreStoredAsTypedOrRefused() throws Exception {
         var words =
                 "null true 007 1.50 1e3 {\"x\":1} [1,2] (stop) $HOME ${x} a*b ~ a\\b a;b a|b a>b a=b = #f it's é😀 %(1+1)";
         for (var word : words.split(" ", -1)) {
@@ -137,8 +164,7 @@ class PlatformTest {
     }
 
     /** As Karaf does it: a session of Gogo that Kvorum has not prepared. */
-    @Test
-    void anotherShellStoresValuesAsTypedAndKeepsItsOwnSettings() throws Exception {
+    private void anotherShellStoresValuesAsTypedAndKeepsItsOwnSettings() throws Exception {
         var name = "org.apache.felix.service.command.CommandProcessor";
         var processor = framework.context().getService(framework.context().getAllServiceReferences(name, null)[0]);
         var session = processor
@@ -157,8 +183,7 @@ class PlatformTest {
         assertThat(execute.invoke(session, "help")).asString().contains("felix:lb");
     }
 
-    @Test
-    void theShellGreetsExplainsAndFailsInPlainWords() throws Exception {
+    private void theShellGreetsExplainsAndFailsInPlainWords() throws Exception {
         assertThat(shell.greeting()).startsWith("Kvorum ").contains("member m", "'help'");
         assertThat(shell.run("help")).containsPattern("(?s)Keys\n  put KEY VALUE +Write a key\n.*\nBundles\n");
         assertThat(shell.run("help access")).contains("  user ").doesNotContain("  put ");
@@ -190,8 +215,7 @@ class PlatformTest {
         assertThat(shell.run("storage")).contains("bbolt");
     }
 
-    @Test
-    void bundlesAreChangedByNumber() throws Exception {
+    private void bundlesAreChangedByNumber() throws Exception {
         var bundle = framework.bundle("org.kvorum.lock");
         long id = bundle.getBundleId();
 
@@ -206,8 +230,7 @@ class PlatformTest {
         assertThat(shell.run("resolve")).isEqualTo("resolved\n");
     }
 
-    @Test
-    void usersAndRolesAreManagedWithoutAPassword() throws Exception {
+    private void usersAndRolesAreManagedWithoutAPassword() throws Exception {
         assertThat(shell.run("user add root:secret ; role add reader ; auth enable"))
                 .endsWith("Authentication Enabled\n");
 
@@ -228,8 +251,7 @@ class PlatformTest {
                 .containsPattern("engine +memory +failed +test.stillborn.*this engine is never activated");
     }
 
-    @Test
-    void aBundleAddsAPageToTheConsoleInTheBrowser() throws Exception {
+    private void aBundleAddsAPageToTheConsoleInTheBrowser() throws Exception {
         var client = new JsonClient(framework.seat().clientUrl());
         assertThat(client.get("/console/data/session")).contains("\"pages\":[]");
         var bundle = framework.install(TestBundles.make(directory, "test.page", "page"));
@@ -262,8 +284,7 @@ class PlatformTest {
         assertThat(client.get("/health")).contains("true");
     }
 
-    @Test
-    void theConsensusStateIsShown() throws Exception {
+    private void theConsensusStateIsShown() throws Exception {
         shell.run("put a b");
 
         assertThat(shell.run("raft")).contains("role                   leader", "learners");
@@ -277,8 +298,7 @@ class PlatformTest {
         assertThat(shell.run("discovery")).contains("static", "dns", "etcd");
     }
 
-    @Test
-    void theDataIsMovedToAnotherEngine() throws Exception {
+    private void theDataIsMovedToAnotherEngine() throws Exception {
         shell.run("put a b");
         assertThat(shell.run("storage")).contains("bbolt");
 
@@ -361,8 +381,7 @@ class PlatformTest {
         }
     }
 
-    @Test
-    void theSettingsAreDescribedForTools() throws Exception {
+    private void theSettingsAreDescribedForTools() throws Exception {
         assertThat(framework.awaitService("org.osgi.service.metatype.MetaTypeProvider", KvorumFramework.TIMEOUT))
                 .isTrue();
         assertThat(shell.run("config describe quota-backend --json"))
