@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The number of members that a cluster can lose, and the effect of losing one more. */
+/**
+ * The number of members that a cluster can lose, and the effect of losing one more. The simulator has the other sizes.
+ */
 @Tag("full")
 class QuorumTest {
     /**
@@ -29,7 +31,7 @@ class QuorumTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"3,1", "4,1", "5,2", "6,2"})
+    @CsvSource({"3,1", "6,2"})
     void minorityMayBeLostAndOneMoreStopsWritesUntilItIsBack(int size, int tolerated) throws Exception {
         // without a leader, a follower fails a request after 5 s and two election timeouts
         try (var cluster =
