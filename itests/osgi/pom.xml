@@ -17,8 +17,9 @@
   <properties>
     <!-- These tests wait for real frameworks, so they need more time. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
-    <!-- A fast compiler, because each framework runs only for seconds. -->
-    <virtual.machine>-XX:TieredStopAtLevel=1 -ea:org.kvorum...</virtual.machine>
+    <!-- A fast compiler, because each framework runs only for seconds. Each loads and compiles its own classes. -->
+    <virtual.machine>-XX:TieredStopAtLevel=1 -ea:org.kvorum... -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</virtual.machine>
   </properties>
 
   <dependencies>

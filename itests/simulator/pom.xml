@@ -16,8 +16,8 @@
 
   <properties>
     <test.parallel>true</test.parallel>
-    <!-- The simulation only computes, and long enough for the optimizing compiler. -->
-    <test.compiler>-XX:+UseParallelGC</test.compiler>
+    <!-- The simulation only computes, and long enough for the optimizing compiler. Only Linux has the last option. -->
+    <test.compiler>-XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.compiler>
   </properties>
 
   <dependencies>
