@@ -17,14 +17,14 @@
   <properties>
     <!-- These tests wait for real processes, so they need more time. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
-    <!-- Three clusters at a time. Without the last line, JUnit starts another test whenever one waits. -->
+    <!-- Two clusters at a time. Without the last line, JUnit starts another test whenever one waits. -->
     <test.settings>
       junit.jupiter.execution.timeout.default = 10 m
       junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.mode.default = concurrent
       junit.jupiter.execution.parallel.config.strategy = fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism = 3
-      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
     </test.settings>
   </properties>
 

@@ -275,11 +275,11 @@ class HostileEnvironmentTest {
         return count;
     }
 
-    /** Starts the member from a shell that has run a command first, for example to set limits. */
     private void startWith(String javaOptions) throws IOException {
         startAfter("export KVORUM_JAVA_OPTS='" + ShortLived.JAVA_OPTIONS + " " + javaOptions + "'");
     }
 
+    /** Starts the member from a shell that has run a command first, for example to set limits. */
     private void startAfter(String command) throws IOException {
         prepareAfter(command);
         member.start();
