@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,8 @@ import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the archive and the Debian package without installing them. */
 final class ArchivesTest {
@@ -133,6 +136,25 @@ final class ArchivesTest {
         }
         assertThat(text("conffiles")).isEqualTo("/etc/kvorum/kvorum.env\n");
         assertThat(names(laidDown)).contains("./etc/kvorum/kvorum.env");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "The units are for Linux.")
+    void unitsRefuseDirectoriesThatSystemdDeletes() throws Exception {
+        for (var unit : List.of("kvorum.service", "kvorum@.service")) {
+            var script = new String(contentOf(laidDown, "/usr/lib/systemd/system/" + unit), StandardCharsets.UTF_8)
+                    .replaceFirst("(?s).*\nExecStartPre=/bin/sh -c '([^']*)'.*", "$1")
+                    .replace("$$", "$");
+            assertThat(script).doesNotContain("[Service]");
+            for (var variable : List.of("ETCD_DATA_DIR=", "ETCD_WAL_DIR=", "ETCD_BACKUP_TO=file://")) {
+                for (var path : List.of("/tmp", "/tmp/a", "/var//tmp/a/", "/tmp2", "/srv/tmp", "/var/lib/kvorum")) {
+                    var check = new ProcessBuilder("env", variable + path, "sh", "-c", script).start();
+                    boolean deleted =
+                            Path.of(path).startsWith("/tmp") || Path.of(path).startsWith("/var/tmp");
+                    assertThat(check.waitFor()).as("%s%s", variable, path).isEqualTo(deleted ? 1 : 0);
+                }
+            }
+        }
     }
 
     @Test
