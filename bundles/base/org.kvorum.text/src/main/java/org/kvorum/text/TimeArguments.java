@@ -69,8 +69,8 @@ public final class TimeArguments {
     }
 
     /**
-     * An abbreviation such as CST has several meanings, so only those of the given zone count. Daylight saving time
-     * repeats and skips local times.
+     * Only the abbreviations of the given zone count, unless the tz database gives them several offsets. Daylight
+     * saving time repeats and skips local times.
      */
     private static List<ZoneOffset> offsets(LocalDateTime local, String offset, String name, @Nullable ZoneId zone) {
         if (name.matches("Z|UTC|GMT")) {
@@ -79,7 +79,7 @@ public final class TimeArguments {
         if (!offset.isEmpty()) {
             return List.of(ZoneOffset.of(offset));
         }
-        if (zone == null) {
+        if (zone == null || name.matches("CST|CDT|IST|PST")) {
             return List.of();
         }
         return zone.getRules().getValidOffsets(local).stream()

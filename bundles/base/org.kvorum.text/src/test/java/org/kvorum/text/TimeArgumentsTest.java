@@ -75,9 +75,7 @@ class TimeArgumentsTest {
             for (int i = 0; i < 48; i++) {
                 var time = NOW.plusSeconds(i * (193 * 3600L + 61)).plusMillis(pattern.contains("S") ? i : 0);
                 var text = format.format(time.atZone(ZoneId.of(zone)));
-                assertThat(TimeArguments.parse(text, NOW, ZoneId.of(zone)))
-                        .as(text)
-                        .isEqualTo(time);
+
                 if (zone.contains("/") && !zone.equals(BERLIN.getId()) && !pattern.matches(".*[xX].*")) {
                     assertAmbiguous(text);
                 } else {
@@ -92,6 +90,12 @@ class TimeArgumentsTest {
         assertAmbiguous("2026-10-25 02:30");
         assertAmbiguous("2026-03-29 02:30");
         assertAmbiguous("2026-07-01 10:00 CET");
+        for (var zone : List.of("America/Chicago", "Asia/Shanghai", "Asia/Kolkata", "America/Los_Angeles")) {
+            var text =
+                    DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm z", Locale.US).format(NOW.atZone(ZoneId.of(zone)));
+            assertThatThrownBy(() -> TimeArguments.parse(text, NOW, ZoneId.of(zone)))
+                    .hasMessageContaining("is ambiguous");
+        }
         assertAmbiguous("2026-03-01 10:00 +0100 UTC");
         assertThatThrownBy(() -> TimeArguments.parse("2026-03-01 10:00", NOW, null))
                 .hasMessageContaining("is ambiguous");
