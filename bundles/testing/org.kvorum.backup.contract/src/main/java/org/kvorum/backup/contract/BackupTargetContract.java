@@ -218,12 +218,16 @@ public abstract class BackupTargetContract {
         }
     }
 
+    /** A listing must not have the temporary file of another thread's put: it would be an unknown object. */
     @Test
     void threadsShareAStoreAndMayPutTheSameObject() throws Exception {
         try (var store = open(url("a"))) {
             var content = noise(100_000);
             Callable<Integer> writer = () -> {
-                store.put("f/o", out -> writeInPieces(content, out));
+                for (int i = 0; i < 25; i++) {
+                    store.put("f/o", out -> writeInPieces(content, out));
+                    assertThat(store.list("f", "", PAGE)).isSubsetOf(new StoredObject("o", content.length));
+                }
                 return 0;
             };
             runTogether(Collections.nCopies(WRITERS, writer));

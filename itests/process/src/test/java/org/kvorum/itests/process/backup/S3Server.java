@@ -41,16 +41,15 @@ public final class S3Server implements AutoCloseable {
                         "s3proxy.credential=" + SECRET,
                         // for the session token of a web identity
                         "s3proxy.ignore-unknown-headers=true",
-                        "jclouds.provider=filesystem",
                         "jclouds.filesystem.basedir=" + bucket.getParent()));
         var log = directory.resolve("s3proxy.log");
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
-                        "-jar",
+                        "-cp",
                         System.getProperty("kvorum.s3proxy", "target/s3proxy.jar"),
-                        "--properties",
+                        "src/test/resources/AtomicS3Proxy.java",
                         properties.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
