@@ -164,6 +164,10 @@ class HotUpdateTest {
             try (var writer = Writer.start(writing, "w/")) {
                 writer.awaitMore(WRITES);
                 for (var symbolicName : symbolicNames) {
+                    // jetcd skips events if its stream ends between the creation of a watch and the first event.
+                    long mark = writing.put("w/mark", "value");
+                    seen.await(events ->
+                            !events.isEmpty() && events.get(events.size() - 1).revision() >= mark);
                     exchange.of(framework, framework.bundle(symbolicName));
                     framework.awaitReady();
                     writer.awaitMore(WRITES);

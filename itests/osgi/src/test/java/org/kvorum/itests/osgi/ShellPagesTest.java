@@ -189,9 +189,12 @@ class ShellPagesTest {
         shell().await("get kept", "kept\nyes\n"::equals);
 
         Files.delete(newer);
-        assertThat(shell().await("platform", shown -> !shown.contains("newer.jar")))
-                .containsPattern("member +default +waiting +for its engine")
-                .containsPattern("engine +journal +missing");
+        // The rows are read one after the other, so the first output without the plugin may have an older state.
+        shell().await(
+                        "platform",
+                        shown -> !shown.contains("newer.jar")
+                                && shown.matches(
+                                        "(?s).*member +default +waiting +for its engine.*engine +journal +missing.*"));
         awaitLog("the member stopped because the bundle of its storage engine stopped");
 
         Files.copy(built.resolve("journal.jar"), jar);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.LiveFiles;
 
 /** Compares the tables of docs/reference/compatibility.md with a running member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -267,12 +268,9 @@ class CompatibilityTest {
 
     @Test
     void theDataDirectoryHasTheseFiles() throws Exception {
-        List<Path> files;
-        try (var all = Files.walk(member.dataDirectory())) {
-            files = all.filter(Files::isRegularFile)
-                    .map(member.dataDirectory()::relativize)
-                    .toList();
-        }
+        var files = LiveFiles.below(member.dataDirectory()).stream()
+                .map(member.dataDirectory()::relativize)
+                .toList();
         var globs = Stream.concat(row("Files", "same format").stream(), row("Files", "additional").stream())
                 .map(glob -> FileSystems.getDefault().getPathMatcher("glob:" + glob))
                 .toList();

@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class TcpGatewayTest {
+    /** Not an ephemeral port, which the next listener could get. */
+    private static final int CLOSED_PORT = 1;
+
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final int PIECE_BYTES = 100;
 
@@ -70,12 +73,8 @@ final class TcpGatewayTest {
 
     @Test
     void anotherEndpointServesIfOneIsDown() throws Exception {
-        int down;
-        try (var gone = listen()) {
-            down = gone.getLocalPort();
-        }
         try (var server = listen();
-                var gateway = to(down, server.getLocalPort())) {
+                var gateway = to(CLOSED_PORT, server.getLocalPort())) {
             for (int i = 0; i < 3; i++) {
                 try (var client = connect(gateway);
                         var accepted = server.accept()) {
@@ -88,11 +87,7 @@ final class TcpGatewayTest {
 
     @Test
     void aClientIsDisconnectedIfNoEndpointIsReachable() throws Exception {
-        int down;
-        try (var gone = listen()) {
-            down = gone.getLocalPort();
-        }
-        try (var gateway = to(down);
+        try (var gateway = to(CLOSED_PORT);
                 var client = connect(gateway)) {
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }

@@ -36,6 +36,7 @@ import org.kvorum.client.KvorumClient;
 import org.kvorum.itests.process.backup.S3Server;
 import org.kvorum.itests.process.backup.StoredChunk;
 import org.kvorum.itests.process.backup.Utl;
+import org.kvorum.itests.support.LiveFiles;
 
 /**
  * Three members back up to a real S3 server, under load and through changes of their leader. Then all three lose their
@@ -178,6 +179,8 @@ class DisasterTest {
                 .isLessThanOrEqualTo(beforeChanges);
 
         var first = restore(cluster.member(0), List.of("--latest"));
+        // The server may have completed an upload after its member was killed.
+        objectsNow().forEach(objects::putIfAbsent);
         var sameTarget = first.lines()
                 .filter(line -> line.startsWith("  --timeline"))
                 .findFirst()
@@ -316,11 +319,9 @@ class DisasterTest {
     private Map<Path, byte[]> objectsNow() throws IOException {
         var root = s3.directory(PREFIX);
         var found = new TreeMap<Path, byte[]>();
-        try (var files = Files.walk(root)) {
-            for (var file : files.filter(Files::isRegularFile).toList()) {
-                if (!file.toString().matches(".*-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
-                    found.put(root.relativize(file), Files.readAllBytes(file));
-                }
+        for (var file : LiveFiles.below(root)) {
+            if (!file.toString().matches(".*-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+                found.put(root.relativize(file), Files.readAllBytes(file));
             }
         }
         return found;

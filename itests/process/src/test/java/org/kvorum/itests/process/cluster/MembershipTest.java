@@ -59,6 +59,8 @@ class MembershipTest {
         added.start();
         assertThat(read(added, "some/299")).isEqualTo("data");
         put(added, "by the fourth", "v");
+        // The list is not linearizable, so each member must first apply what is committed.
+        cluster.awaitHealthy();
         assertThat(cluster.list()).extracting(Member::getName).contains(added.name());
 
         removeSoon(added);
@@ -95,6 +97,7 @@ class MembershipTest {
                 "the promotion",
                 () -> Optional.of(get(by.client().getClusterClient().promoteMember(id))));
         assertThat(putSoon(learner, "a", "b")).isPositive();
+        cluster.awaitHealthy();
         assertThat(cluster.list()).noneMatch(Member::isLearner);
         Asked.assertRefused(
                 "etcdserver: can only promote a learner member",
