@@ -43,6 +43,9 @@ final class Fixture implements AutoCloseable {
     private static final String JAVA_OPTIONS =
             ShortLived.JAVA_OPTIONS + " -Xmx128m -XX:MaxDirectMemorySize=160m -Dio.netty.maxDirectMemory=" + (32 << 20);
 
+    /** For the timers of a member, which run during every case. */
+    static final long IDLE_STEPS_PER_SECOND = 200_000;
+
     private final Path directory;
     private final String firstEngine;
     private final Data data;
@@ -75,7 +78,8 @@ final class Fixture implements AutoCloseable {
                 "KVORUM_ARCHIVE",
                 "no",
                 "KVORUM_JAVA_OPTS",
-                JAVA_OPTIONS + " " + StepsAgent.option(directory, ports[3]));
+                // By default, the first pass of Xodus' cleaner comes after ten seconds, during some case.
+                JAVA_OPTIONS + " -Dexodus.gc.startIn=0 " + StepsAgent.option(directory, ports[3]));
     }
 
     /** Returns the member's steps in the last case. */
@@ -143,12 +147,21 @@ final class Fixture implements AutoCloseable {
         }
         member.setVariables(variables);
         member.start();
-        if (countsSteps) {
-            // Its start must not count for an operation.
-            var unused = consolePort();
-        }
         probe();
+        if (countsSteps) {
+            awaitIdle();
+        }
         reusable = true;
+    }
+
+    /** Startup must not count for an operation. The console starts after the member, and other bundles after that. */
+    private void awaitIdle() throws Exception {
+        var unused = consolePort();
+        await("an idle member", () -> {
+            long before = stepsSoFar();
+            Thread.sleep(1000);
+            return stepsSoFar() - before < IDLE_STEPS_PER_SECOND;
+        });
     }
 
     private Path dataDirectory() {

@@ -30,8 +30,6 @@ final class LinearWorkTest {
     private static final int LARGE_BYTES = 64_000;
     /** Quadratic work has up to 16. Linear work can have more than 4, because the caches hold less of the data. */
     private static final double RATIO_MAX = 6;
-    /** For the timers of a member, which run during every case. */
-    private static final long IDLE_STEPS_PER_SECOND = 200_000;
 
     @TestFactory
     @Execution(ExecutionMode.SAME_THREAD)
@@ -61,7 +59,7 @@ final class LinearWorkTest {
         long few = steps(test, small);
         long start = System.nanoTime();
         long many = steps(test, large);
-        long idle = IDLE_STEPS_PER_SECOND
+        long idle = Fixture.IDLE_STEPS_PER_SECOND
                 * (1 + Duration.ofNanos(System.nanoTime() - start).toSeconds());
         var outcome = String.format(Locale.ROOT, "%,d and %,d steps, ratio %.1f", few, many, (double) many / few);
         assertThat(many - idle).as("%s: %s", test.name(), outcome).isLessThan((long) (RATIO_MAX * few));
