@@ -44,7 +44,7 @@ final class Fixture implements AutoCloseable {
             ShortLived.JAVA_OPTIONS + " -Xmx128m -XX:MaxDirectMemorySize=160m -Dio.netty.maxDirectMemory=" + (32 << 20);
 
     /** For the timers of a member, which run during every case. */
-    static final long IDLE_STEPS_PER_SECOND = 200_000;
+    private static final long IDLE_STEPS_PER_SECOND = 200_000;
 
     private final Path directory;
     private final String firstEngine;
@@ -60,6 +60,7 @@ final class Fixture implements AutoCloseable {
     private boolean countsSteps;
     private boolean reusable;
     private long steps;
+    private Duration elapsed = Duration.ZERO;
 
     Fixture(Path parent, String engine, Data data, String... flags) throws IOException {
         this.directory = Files.createTempDirectory(parent, engine);
@@ -87,6 +88,11 @@ final class Fixture implements AutoCloseable {
         return steps;
     }
 
+    /** Returns how many steps the timers may have taken in the last case. */
+    long idleSteps() {
+        return IDLE_STEPS_PER_SECOND * (1 + elapsed.toSeconds());
+    }
+
     /** Returns whether the last case has changed nothing. */
     boolean isReusable() {
         return reusable;
@@ -99,9 +105,11 @@ final class Fixture implements AutoCloseable {
                 reset();
             }
             long entries = status(port()).getRaftIndex() - probes.get();
+            long start = System.nanoTime();
             steps = -stepsSoFar();
             var outcome = test.operation().body().run(this, test.consumers());
             steps += stepsSoFar();
+            elapsed = Duration.ofNanos(System.nanoTime() - start);
             probe();
             requireAlive();
             assertThat(errors()).noneMatch(line -> line.matches(".*OutOf\\w*MemoryError.*"));

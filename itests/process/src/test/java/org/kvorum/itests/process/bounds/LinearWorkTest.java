@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -57,12 +56,9 @@ final class LinearWorkTest {
 
     private static String compare(Search.Case test, Fixture small, Fixture large) {
         long few = steps(test, small);
-        long start = System.nanoTime();
         long many = steps(test, large);
-        long idle = Fixture.IDLE_STEPS_PER_SECOND
-                * (1 + Duration.ofNanos(System.nanoTime() - start).toSeconds());
         var outcome = String.format(Locale.ROOT, "%,d and %,d steps, ratio %.1f", few, many, (double) many / few);
-        assertThat(many - idle).as("%s: %s", test.name(), outcome).isLessThan((long) (RATIO_MAX * few));
+        assertThat(many - large.idleSteps()).as("%s: %s", test.name(), outcome).isLessThan((long) (RATIO_MAX * few));
         return outcome;
     }
 
