@@ -967,7 +967,7 @@ enum Mutant implements Sabotage {
         @Override
         public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
             var empty = Inspection.forPeers(
-                    Optional.empty(), Optional.of(RepairReport.withoutData(RepairReport.State.BOOTSTRAP, "", true)));
+                    Optional.empty(), Optional.of(RepairReport.withoutData(RepairReport.State.BOOTSTRAP, "", true, 0)));
             return answers(
                     repairs,
                     (method, response) ->

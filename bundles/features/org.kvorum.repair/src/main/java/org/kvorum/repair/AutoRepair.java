@@ -23,8 +23,9 @@ import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.transport.PeerCall;
+import org.kvorum.raft.Message;
 
-/** The startup checks and the repair of one member, through its restarts. */
+/** The self-repair of one member, through its restarts. */
 final class AutoRepair implements MemberExtension {
     private final RepairContext context;
     private final MembersFile membersFile;
@@ -34,6 +35,7 @@ final class AutoRepair implements MemberExtension {
     private volatile @Nullable Supervisor supervisor;
     private volatile @Nullable HashCheck hashes;
     private volatile @Nullable IdentityCheck identity;
+    private volatile @Nullable HistoryGuard guard;
     private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
 
     AutoRepair(RepairContext context, PartSource parts, OfflineTools tools) {
@@ -59,9 +61,7 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public void checkFiles() {
-        if (flags.mayRepair()) {
-            context.state().reload();
-        }
+        context.state().reload();
     }
 
     private void reload(EventLog eventLog) {
@@ -71,10 +71,10 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public void start(SupervisedMember member) {
-        identity = new IdentityCheck(context, member, flags, parts.part(MembershipFactory.class)).start();
-        if (flags.mayRepair()) {
-            supervise(member);
-        }
+        identity = new IdentityCheck(context, member, parts.part(MembershipFactory.class));
+        // A new log has no history that could be merged.
+        guard = member.hasNewLog() ? null : new HistoryGuard(context, member);
+        supervise(member);
     }
 
     @Override
@@ -83,6 +83,16 @@ final class AutoRepair implements MemberExtension {
         if (check != null) {
             check.called(call);
         }
+        var histories = guard;
+        if (histories != null) {
+            histories.called(call);
+        }
+    }
+
+    @Override
+    public boolean passes(Message message) {
+        var histories = guard;
+        return histories == null || histories.passes(message);
     }
 
     private void supervise(SupervisedMember member) {
@@ -130,7 +140,7 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public <T> Optional<T> status(Class<T> type) {
-        return flags.mayRepair() && type == RepairStatus.class ? Optional.of(type.cast(status())) : Optional.empty();
+        return type == RepairStatus.class ? Optional.of(type.cast(status())) : Optional.empty();
     }
 
     private RepairStatus status() {
@@ -142,6 +152,6 @@ final class AutoRepair implements MemberExtension {
     @Override
     public boolean isTrusted() {
         var check = hashes;
-        return !flags.mayRepair() || (check != null && check.isTrusted());
+        return check != null && check.isTrusted();
     }
 }

@@ -8,9 +8,10 @@ import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.osgi.service.component.annotations.Component;
 
-/** Opens the startup checks of every member, and its repair if it has {@code --auto-repair}. */
+/** Opens the self-repair of each member that has {@code --auto-repair}. */
 @Component
 public final class AutoRepairFactory implements MemberExtensionFactory {
     /** Called by the framework and by the service loader. */
@@ -23,7 +24,7 @@ public final class AutoRepairFactory implements MemberExtensionFactory {
 
     @Override
     public boolean isEnabled(MemberSettings settings) {
-        return true;
+        return settings.get(Setting.AUTO_REPAIR);
     }
 
     @Override

@@ -6,10 +6,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,20 +15,14 @@ import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
-import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerObservation;
-import org.kvorum.api.transport.PeerUnavailableException;
 
 /**
- * Decides how an empty member starts, with any flags. Pure.
+ * Decides whether an empty member starts without a repair. Pure.
  *
- * <p>An empty directory does not show whether it was always empty, and a member must not vote without the entries that
- * it has acknowledged. So it never takes an ID that a peer lists as started, and it waits for every peer that runs but
- * cannot tell yet. A peer that is down may still {@linkplain #isRefutedBy refute} the bootstrap later.
- *
- * <p>A member that may repair itself is repaired where another one is refused. A repair trusts the cluster ID, so each
- * bootstrap of such members gets an ID of its own, and all initial members must agree on it. The member with the first
- * name chooses it, unless a member without {@code --auto-repair} has the ID that etcd computes.
+ * <p>A repair trusts the cluster ID, so each bootstrap gets an ID of its own, and all initial members must report that
+ * they are empty and agree on it. The member with the first name chooses it, unless a member without
+ * {@code --auto-repair} has the ID that etcd computes.
  *
  * <p>A member with {@code --restore-if-empty} is not blank until it has seen that the target has no backup, so nobody
  * bootstraps an empty cluster before that. If there is a backup, only the initial member with the first name restores
@@ -40,11 +32,6 @@ import org.kvorum.api.transport.PeerUnavailableException;
 final class BootstrapPolicy {
     /** The time that the others get to see this member still empty. */
     private static final Duration LINGER = Duration.ofSeconds(2);
-
-    /** How long a join waits for the first response, and for the others. A member that hangs must not prevent it. */
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(15);
-
-    private static final Duration SLOW_PEER = Duration.ofSeconds(3);
 
     private final RecoveryInput facts;
     private final Flags flags;
@@ -75,59 +62,17 @@ final class BootstrapPolicy {
         facts.peers().stream().filter(this::isLeftover).forEach(peer -> clusterIds.remove(peer.clusterId()));
     }
 
-    /** Returns the next step; empty if the member may repair itself, and that is its way into the cluster. */
+    /** Returns the next step; empty if a repair is the member's way into the cluster. */
     static Optional<RecoveryStep> decide(RecoveryInput facts) {
         var flags = facts.self().flags();
         var initial = facts.initialMembers();
         if (initial == null) {
-            return flags.mayRepair() && (flags.joins() || hasHistory(facts.peers()))
+            return flags.joins() || hasHistory(facts.peers())
                     ? Optional.empty()
                     : Optional.of(waitFor("looking for a running cluster"));
         }
         var policy = new BootstrapPolicy(facts, initial);
-        return (flags.joins() ? policy.join() : policy.bootstrap())
-                .filter(step -> !(flags.mayRepair() && step instanceof RecoveryStep.Refuse));
-    }
-
-    /**
-     * Returns whether a peer of another history shows that a running cluster was bootstrapped by mistake: it has a
-     * quorum, expects a member at this address, and has the same token. With another token, or beside a minority of the
-     * old members, the cluster may have been rebuilt on purpose.
-     *
-     * @param running the ID and the current members of the own cluster
-     * @param alone returns the cluster that a single member with these peer URLs and the own token would bootstrap
-     */
-    static boolean isRefutedBy(
-            PeerObservation peer,
-            InitialCluster running,
-            List<String> urls,
-            Function<List<String>, InitialCluster> alone) {
-        var expected = Stream.concat(
-                        peer.members().stream(),
-                        Stream.ofNullable(peer.report())
-                                .flatMap(report -> report.cluster().pendingReplacements().stream()))
-                // An initial member that has never started is only a name in the flags of that cluster.
-                .filter(member ->
-                        PeerObservation.hasStarted(member) || member.name().isEmpty())
-                .filter(member -> !Collections.disjoint(member.peerUrls(), urls))
-                .findFirst();
-        if (!peer.current() || expected.isEmpty()) {
-            return false;
-        }
-        // After an upgrade by kubeadm, the flags of every member list only that member.
-        return running.describes(peer.clusterId())
-                || (running.members().stream().allMatch(member -> member.name()
-                                .equals(expected.get().name()))
-                        && peer.members().stream().anyMatch(member -> {
-                            var first = alone.apply(member.peerUrls());
-                            return first.describes(peer.clusterId())
-                                    || first.members().get(0).id() == member.id();
-                        }));
-    }
-
-    /** Returns whether a peer has data, but cannot say which members have started. */
-    static boolean waitsWithData(PeerObservation peer) {
-        return peer.list() == null && !peer.isBlank() && !peer.reports(State.EMPTY) && !peer.reports(State.BOOTSTRAP);
+        return flags.joins() ? policy.join() : policy.bootstrap();
     }
 
     private static boolean hasHistory(List<PeerObservation> peers) {
@@ -152,79 +97,21 @@ final class BootstrapPolicy {
                 && facts.peers().stream()
                                 .filter(each -> each.clusterId() == peer.clusterId())
                                 .count()
-                        <= voters.size() / 2;
+                        < MemberInfo.quorum(voters.size());
     }
 
     // ------------------------------------------------------------ --initial-cluster-state=existing
 
-    /** {@code member add} is the operator's decision. It needs no quorum and no token. The errors are etcd's. */
+    /** {@code member add} is the operator's decision. It needs no repair, and so no quorum and no token. */
     private Optional<RecoveryStep> join() {
-        if (others.isEmpty()) {
-            return refuse(
-                    "could not retrieve cluster information from the given URLs: --initial-cluster lists only this"
-                            + " member; to join an existing cluster it must also list that cluster's members, as printed by"
-                            + " 'member add'");
-        }
-        var source = others.stream()
+        return others.stream()
                 .flatMap(member -> facts.peerAt(member.peerUrls()).stream())
-                .filter(peer -> !peer.members().isEmpty())
-                .min(Comparator.comparing(peer -> mismatch(peer).isPresent()))
-                .orElse(null);
-        if (others.stream().anyMatch(this::mayRun)
-                && facts.waited().compareTo(source == null ? JOIN_TIMEOUT : SLOW_PEER) < 0) {
-            return Optional.of(waitFor("waiting for the member lists of the other members"));
-        }
-        if (source == null) {
-            return refuse("cannot fetch cluster info from peer urls: could not retrieve cluster information from the"
-                    + " given URLs: none of the members in --initial-cluster is reachable at "
-                    + others.stream()
-                            .flatMap(member -> member.peerUrls().stream())
-                            .collect(Collectors.joining(", ")));
-        }
-        var mismatch = mismatch(source);
-        if (mismatch.isPresent()) {
-            return refuse("error validating peerURLs: " + mismatch.get() + ". The running cluster consists of: "
-                    + source.members().stream()
-                            .map(member -> Long.toHexString(member.id()) + " "
-                                    + (member.name().isEmpty() ? "(not started)" : member.name()) + "="
-                                    + String.join(",", member.peerUrls()))
-                            .collect(Collectors.joining("; ")));
-        }
-        var listed = listed(own, source).orElseThrow();
-        // An initial member votes before the list shows its start. A repair can make sure that it has not.
-        return flags.mayRepair() && !listed.name().isEmpty()
-                ? Optional.empty()
-                : refuseIfUsed(listed.id())
-                        .or(() -> Optional.of(new RecoveryStep.Start(
-                                new RecoveryOutcome.Join(listed.id(), source.clusterId(), source.members()))));
-    }
-
-    private Optional<String> mismatch(PeerObservation source) {
-        if (source.members().size() != initial.members().size()) {
-            return Optional.of("member count is unequal: --initial-cluster lists "
-                    + initial.members().size() + ", the cluster has "
-                    + source.members().size() + " (including added members; was 'member add' run?)");
-        }
-        return initial.members().stream()
-                .filter(member -> listed(member, source).isEmpty())
+                .filter(peer -> peer.members().size() == initial.members().size())
+                .flatMap(peer -> peer.members().stream())
+                .filter(listed -> listed.name().isEmpty() && !Collections.disjoint(listed.peerUrls(), own.peerUrls()))
+                .filter(listed -> peers.stream().noneMatch(peer -> peer.listsAsStarted(listed.id())))
                 .findFirst()
-                .map(member -> "unmatched member while checking PeerURLs: no member of the cluster has the peer URLs "
-                        + String.join(",", member.peerUrls()) + " of " + member.name());
-    }
-
-    private static Optional<MemberInfo> listed(MemberInfo member, PeerObservation source) {
-        return source.members().stream()
-                .filter(known -> Set.copyOf(known.peerUrls()).equals(Set.copyOf(member.peerUrls())))
-                .findFirst();
-    }
-
-    private Optional<RecoveryStep> refuseIfUsed(long id) {
-        return peers.stream().noneMatch(peer -> peer.listsAsStarted(id))
-                ? Optional.empty()
-                : refuse("member " + Long.toHexString(id)
-                        + " has already been bootstrapped: its cluster is running and lists it, but --data-dir"
-                        + " contains no data for it; restore the directory, or remove the member, add it again and"
-                        + " start it with --initial-cluster-state=existing");
+                .map(added -> new RecoveryStep.Start(new RecoveryOutcome.AsConfigured()));
     }
 
     // ------------------------------------------------------------ --initial-cluster-state=new
@@ -238,43 +125,16 @@ final class BootstrapPolicy {
                             ? new RecoveryStep.Convince(agreed.term(), agreed.clusterId())
                             : new RecoveryStep.Start(new RecoveryOutcome.Bootstrap(agreed.term(), agreed.clusterId())));
         }
-        if (flags.mayRepair() && hasHistory(peers)) {
+        if (hasHistory(peers)) {
             return Optional.empty();
         }
-        return refuseIfUsed(own.id())
-                .or(() -> flags.mayRepair() ? withoutAgreement() : Optional.empty())
-                .or(this::inDoubt)
+        return withoutAgreement()
                 .or(() -> Optional.of(
                         switch (facts.progress().backup()) {
                             case UNKNOWN -> new RecoveryStep.FindBackup();
                             case FOUND -> restore();
                             case NONE -> begin();
                         }));
-    }
-
-    /** The result must not depend on how fast any process is. */
-    private Optional<RecoveryStep> inDoubt() {
-        var unsure = others.stream()
-                .filter(member ->
-                        facts.peerAt(member.peerUrls()).map(this::cannotTell).orElseGet(() -> mayRun(member)))
-                .toList();
-        return unsure.isEmpty()
-                ? Optional.empty()
-                : Optional.of(waitFor("cannot tell whether " + RecoveryPolicy.names(unsure.stream())
-                        + " knows this empty member from an earlier start; start or repair that member, or, only if"
-                        + " the cluster is new, stop it and its proxy"));
-    }
-
-    private boolean cannotTell(PeerObservation peer) {
-        long clusterId = facts.logs().getOrDefault(peer.urls(), LogDigest.NONE).clusterId();
-        return peer.list() != null
-                ? peer.members().isEmpty()
-                : waitsWithData(peer) && (clusterId == 0 || initial.describes(clusterId));
-    }
-
-    private boolean mayRun(MemberInfo member) {
-        var failure = facts.failures().get(member.peerUrls());
-        return failure != null && failure.kind() == PeerUnavailableException.Kind.UNKNOWN;
     }
 
     /**
@@ -290,7 +150,10 @@ final class BootstrapPolicy {
         }
         var silent = new TreeSet<String>();
         others.stream()
-                .filter(member -> facts.peerAt(member.peerUrls()).isEmpty())
+                // A member that is joining has no member list yet.
+                .filter(member -> facts.peerAt(member.peerUrls())
+                        .filter(peer -> peer.list() == null || !peer.members().isEmpty())
+                        .isEmpty())
                 .forEach(member -> silent.add(member.name() + " (" + String.join(",", member.peerUrls()) + ")"));
         facts.calls().stream()
                 .filter(call -> facts.peerAt(call.urls()).isEmpty())
@@ -320,9 +183,6 @@ final class BootstrapPolicy {
         if (!expecting.isEmpty()) {
             return waitFor("not bootstrapping an empty cluster while a member with --restore-if-empty has a backup or"
                     + " cannot reach its backup target; see the log output of " + expecting);
-        }
-        if (!flags.mayRepair()) {
-            return new RecoveryStep.Start(new RecoveryOutcome.Bootstrap(1, initial.clusterId()));
         }
         if (1 < clusterIds.size()) {
             return waitFor(IdentityPolicy.conflict(facts).orElseThrow());
@@ -356,10 +216,6 @@ final class BootstrapPolicy {
                 .map(peer -> Collections.min(peer.urls()))
                 .sorted()
                 .collect(Collectors.joining(", "));
-    }
-
-    private static Optional<RecoveryStep> refuse(String reason) {
-        return Optional.of(new RecoveryStep.Refuse(reason));
     }
 
     private static RecoveryStep waitFor(String reason) {

@@ -42,7 +42,7 @@ record ClusterSample(
 
     /** Returns the number of voters that are a quorum. */
     int quorum() {
-        return voters().size() / 2 + 1;
+        return MemberInfo.quorum(voters().size());
     }
 
     /** Returns whether a member works, and is not being repaired. */

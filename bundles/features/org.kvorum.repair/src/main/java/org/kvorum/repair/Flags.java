@@ -17,7 +17,6 @@ import org.kvorum.settings.Setting;
  * @param discovers whether a discovery service names the members, and not {@code --initial-cluster}
  * @param joins whether {@code --initial-cluster-state} is {@code existing}
  * @param hasToken whether {@code --initial-cluster-token} differs from its default. {@code member add} prints none
- * @param mayRepair whether {@code --auto-repair} allows the member to change its files and the membership
  * @param replaceIfEmpty whether a missing WAL is known to be lost, and not on a volume that is not mounted
  */
 record Flags(
@@ -26,7 +25,6 @@ record Flags(
         boolean discovers,
         boolean joins,
         boolean hasToken,
-        boolean mayRepair,
         boolean replaceIfEmpty) {
     static Flags of(MemberSettings settings, MembershipFactory memberships) {
         var token = settings.get(Setting.INITIAL_CLUSTER_TOKEN);
@@ -48,7 +46,6 @@ record Flags(
                 !discovery.isEmpty() || settings.get(Setting.INITIAL_CLUSTER).isEmpty(),
                 !settings.get(Setting.INITIAL_CLUSTER_STATE).equals("new"),
                 !token.equals("etcd-cluster"),
-                settings.get(Setting.AUTO_REPAIR),
                 settings.get(Setting.REPLACE_IF_EMPTY) || settings.get(Setting.RESTORE_IF_EMPTY));
     }
 }

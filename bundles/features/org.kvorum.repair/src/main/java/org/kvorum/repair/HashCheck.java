@@ -87,7 +87,7 @@ final class HashCheck implements MaintenanceTask {
     static Verdict judge(HashComparison hashes, long ownId, Set<Long> voters) {
         var group = hashes.among(voters).largestGroup();
         var comparable = hashes.comparableWith(ownId);
-        if (group.size() <= voters.size() / 2) {
+        if (group.size() < MemberInfo.quorum(voters.size())) {
             if (comparable.containsAll(voters)) {
                 return Verdict.SPLIT;
             }

@@ -92,7 +92,7 @@ final class HistoryPolicy {
             return false;
         }
         others.keySet().removeIf(log -> !voters.contains(log.memberId()));
-        int quorum = voters.size() / 2 + 1;
+        int quorum = MemberInfo.quorum(voters.size());
         if (facts.self().is(Part.ROLLBACK)
                 && quorum
                         <= others.values().stream().filter(HistoryPolicy::votes).count()) {

@@ -2,12 +2,10 @@
 package org.kvorum.repair;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.extension.SupervisedMember;
@@ -18,10 +16,8 @@ import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerObservation;
 import org.kvorum.settings.Setting;
 
-/** Stops a member that has the data of another member or cluster, or that serves a second cluster. Thread-safe. */
+/** Stops a member that has the data of another member, or that serves a second cluster alone. Thread-safe. */
 final class IdentityCheck {
-
-    private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CALLER_INTERVAL = Duration.ofMillis(500);
 
@@ -30,24 +26,16 @@ final class IdentityCheck {
 
     private final RepairContext context;
     private final SupervisedMember supervised;
-    private final Flags flags;
     private final MembershipFactory memberships;
 
     /** The URLs of the unknown members that are being queried. */
     private final Set<List<String>> callers = ConcurrentHashMap.newKeySet();
 
-    IdentityCheck(RepairContext context, SupervisedMember supervised, Flags flags, MembershipFactory memberships) {
+    /** Throws {@link RestartException} before a second process takes part in Raft under the ID of another member. */
+    IdentityCheck(RepairContext context, SupervisedMember supervised, MembershipFactory memberships) {
         this.context = context;
         this.supervised = supervised;
-        this.flags = flags;
         this.memberships = memberships;
-    }
-
-    /**
-     * Begins the checks. Throws {@link RestartException} before a second process takes part in Raft under the ID of
-     * another member.
-     */
-    IdentityCheck start() {
         IdentityPolicy.otherOwner(
                         members(),
                         supervised.member().memberId(),
@@ -59,16 +47,12 @@ final class IdentityCheck {
                             Corruption.Part.IDENTITY,
                             "the WAL is that of the member at " + String.join(",", owner.peerUrls())));
                 });
-        checkLater();
-        return this;
     }
 
-    /** Queries a member that connects although it is not part of this cluster: it may be part of the real one. */
+    /** Queries a member that connects although this one is alone: it may be part of the real cluster. */
     void called(PeerCall call) {
         var member = supervised.member();
-        // A join and a recovery are decisions of an operator. A sole member has joined nothing.
-        if ((flags.joins() && members().size() != 1)
-                || supervised.isRecovered()
+        if (members().size() != 1
                 || (call.clusterId() == member.clusterId() && knows(call.from()))
                 || CALLERS_MAX <= callers.size()
                 || !callers.add(call.urls())) {
@@ -91,53 +75,22 @@ final class IdentityCheck {
     private boolean isRealCluster(PeerObservation peer) {
         long clusterId = supervised.member().clusterId();
         var token = context.settings().get(Setting.INITIAL_CLUSTER_TOKEN);
-        return (peer.clusterId() != clusterId || !peer.members().stream().allMatch(each -> knows(each.id())))
-                && BootstrapPolicy.isRefutedBy(
+        return members().size() == 1
+                && (peer.clusterId() != clusterId || !peer.members().stream().allMatch(each -> knows(each.id())))
+                && IdentityPolicy.isListedBy(
                         peer,
                         new InitialCluster(clusterId, members()),
+                        context.settings().get(Setting.NAME),
                         urls(),
                         each -> memberships.initial("m=" + String.join(",m=", each), token));
     }
 
     private void yieldTo(PeerObservation peer) {
-
         supervised.restart(new Corruption(
                 Corruption.Part.SECOND_CLUSTER,
-                "this member has started a second cluster: cluster " + Long.toHexString(peer.clusterId())
+                "this member runs a cluster alone, but cluster " + Long.toHexString(peer.clusterId())
                         + " at " + String.join(",", peer.urls())
-                        + " has a quorum, and expects it as a member"));
-    }
-
-    /** Looks for the cause whenever the member has no leader. */
-    private void checkLater() {
-        supervised.loop().schedule(INTERVAL, this::check);
-    }
-
-    private void check() {
-        var member = supervised.member();
-        var addresses = Stream.concat(
-                        members().stream(),
-                        Stream.ofNullable(flags.initial()).flatMap(initial -> initial.members().stream()))
-                .map(MemberInfo::peerUrls)
-                .filter(each -> member.leader() == 0 && Collections.disjoint(each, urls()))
-                .distinct()
-                .toList();
-        var unused = PeerQueries.of(addresses, each -> PeerObservation.ask(supervised.peers(), each, TIMEOUT, true)
-                        .thenApply(Optional::of))
-                .thenAccept(peers -> supervised.loop().execute(() -> decide(List.copyOf(peers.values()))));
-    }
-
-    private void decide(List<PeerObservation> peers) {
-        var member = supervised.member();
-        IdentityPolicy.displacedBy(peers, member.clusterId(), member.memberId(), members(), urls())
-                .filter(peer -> member.leader() == 0)
-                // A removed member that cannot rejoin exits when a peer rejects it, as in etcd.
-                .filter(peer -> flags.mayRepair() || peer.clusterId() != member.clusterId())
-                .map(peer -> new Corruption(
-                        Corruption.Part.IDENTITY,
-                        "the member in this data directory is not part of the cluster at "
-                                + String.join(",", peer.urls())))
-                .ifPresentOrElse(supervised::restart, this::checkLater);
+                        + " has a quorum, and lists it as a member"));
     }
 
     private List<MemberInfo> members() {

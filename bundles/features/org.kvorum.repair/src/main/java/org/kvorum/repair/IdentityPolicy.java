@@ -5,10 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.Corruption;
+import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.transport.PeerObservation;
 
@@ -41,42 +42,35 @@ final class IdentityPolicy {
     }
 
     /**
-     * Returns a peer with a quorum that shows that a member cannot run on its data: its cluster does not list it, or
-     * another cluster has its address and leaves no quorum for its own.
+     * Returns whether a peer of another history shows that a sole member was bootstrapped or restored by mistake: it
+     * has a quorum, lists this member as started, and has the same token. With another token, or beside a minority of
+     * the old members, the cluster may have been rebuilt on purpose.
      *
-     * @param stored the member list in that data
+     * @param running the cluster of this member
+     * @param alone returns the cluster that a single member with these peer URLs and the own token would bootstrap
      */
-    static Optional<PeerObservation> displacedBy(
-            List<PeerObservation> peers, long clusterId, long id, List<MemberInfo> stored, List<String> urls) {
-        var voters = stored.stream().filter(member -> !member.learner()).toList();
-        long free = voters.stream()
-                .filter(voter -> peers.stream()
-                        .noneMatch(
-                                peer -> peer.isAt(voter.peerUrls()) && peer.current() && peer.clusterId() != clusterId))
-                .count();
-        boolean hopeless = free <= voters.size() / 2 || !MembersFile.has(stored, urls);
-        return peers.stream()
-                .filter(PeerObservation::current)
-                .filter(peer -> peer.clusterId() == clusterId
-                        ? peer.members().stream().noneMatch(member -> member.id() == id)
-                        : hopeless && MembersFile.has(peer.members(), urls))
-                .findFirst();
-    }
-
-    /** Returns whether a member that was stopped for its identity sees its own cluster again. */
-    static boolean isExpectedAgain(RecoveryInput facts) {
-        var self = facts.self();
-        var data = self.data();
-        return self.is(Corruption.Part.IDENTITY)
-                && !data.members().isEmpty()
-                && otherOwner(data.members(), data.memberId(), self.name(), self.urls())
-                        .isEmpty()
-                && displacedBy(facts.peers(), data.clusterId(), data.memberId(), data.members(), self.urls())
-                        .isEmpty()
-                && facts.peers().stream()
-                        .filter(peer -> peer.clusterId() == data.clusterId())
-                        .flatMap(peer -> peer.members().stream())
-                        .anyMatch(member -> member.id() == data.memberId());
+    static boolean isListedBy(
+            PeerObservation peer,
+            InitialCluster running,
+            String name,
+            List<String> urls,
+            Function<List<String>, InitialCluster> alone) {
+        boolean listed = Stream.concat(
+                        peer.members().stream(),
+                        Stream.ofNullable(peer.report())
+                                .flatMap(report -> report.cluster().pendingReplacements().stream()))
+                .filter(member ->
+                        PeerObservation.hasStarted(member) && member.name().equals(name))
+                .anyMatch(member -> !Collections.disjoint(member.peerUrls(), urls));
+        // After an upgrade by kubeadm, the flags of every member list only that member.
+        return peer.current()
+                && listed
+                && (running.describes(peer.clusterId())
+                        || peer.members().stream().anyMatch(member -> {
+                            var first = alone.apply(member.peerUrls());
+                            return first.describes(peer.clusterId())
+                                    || first.members().get(0).id() == member.id();
+                        }));
     }
 
     /**

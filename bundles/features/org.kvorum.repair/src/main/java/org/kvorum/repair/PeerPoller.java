@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
@@ -19,8 +18,6 @@ import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerObservation;
-import org.kvorum.api.transport.PeerUnavailableException;
-import org.kvorum.api.transport.PeerUnavailableException.Kind;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 
@@ -32,27 +29,17 @@ final class PeerPoller {
     private static final Duration CALL_MEMORY = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** The timeout for the initial members, once the member has waited this long. */
-    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(10);
-
     private final RepairContext context;
     private final RecoveringMember member;
-    private final boolean searches;
     private final long begunNanos;
     private final Map<PeerCall, Long> calls = new LinkedHashMap<>();
     private List<PeerObservation> peers = List.of();
-    private Map<List<String>, PeerUnavailableException> failures = Map.of();
+    private Map<List<String>, Throwable> failures = Map.of();
     private @Nullable CompletableFuture<InitialCluster> discovery;
 
-    /**
-     * Creates the poller.
-     *
-     * @param searches whether to look for a quorum at any address; otherwise it queries only the initial members
-     */
-    PeerPoller(RepairContext context, RecoveringMember member, boolean searches) {
+    PeerPoller(RepairContext context, RecoveringMember member) {
         this.context = context;
         this.member = member;
-        this.searches = searches;
         this.begunNanos = context.nanos();
     }
 
@@ -75,7 +62,7 @@ final class PeerPoller {
      */
     @Nullable
     InitialCluster initialMembers() {
-        boolean listened = !searches || LISTENING.compareTo(waited()) < 0;
+        boolean listened = LISTENING.compareTo(waited()) < 0;
         var result = listened && peers.stream().noneMatch(PeerObservation::current) ? discover() : discovery;
         boolean alone = listened && calls().isEmpty() && peers.isEmpty();
         return result != null && result.isDone() && (alone || !result.isCompletedExceptionally())
@@ -84,7 +71,7 @@ final class PeerPoller {
     }
 
     /** Returns why peers have not responded in the last round. */
-    Map<List<String>, PeerUnavailableException> failures() {
+    Map<List<String>, Throwable> failures() {
         return failures;
     }
 
@@ -92,7 +79,7 @@ final class PeerPoller {
         long now = context.nanos();
         member.takeCalls().forEach(call -> calls.put(call, now));
         calls.values().removeIf(nanos -> CALL_MEMORY.toNanos() < now - nanos);
-        return searches ? List.copyOf(calls.keySet()) : List.of();
+        return List.copyOf(calls.keySet());
     }
 
     /** Polls all addresses that are known so far, and those of the listed members; completes on the loop. */
@@ -108,7 +95,7 @@ final class PeerPoller {
                         peer.members().stream(),
                         Stream.ofNullable(peer.report())
                                 .flatMap(report -> report.cluster().pendingReplacements().stream())))
-                .filter(other -> searches && callers.stream().noneMatch(call -> call.to() == other.id()));
+                .filter(other -> callers.stream().noneMatch(call -> call.to() == other.id()));
         var seen = new HashSet<>(context.settings().get(Setting.INITIAL_ADVERTISE_PEER_URLS));
         var addresses = new ArrayList<List<String>>();
         Stream.concat(
@@ -119,9 +106,8 @@ final class PeerPoller {
                         addresses.add(urls);
                     }
                 });
-        var timeout = searches || waited().compareTo(LONG_TIMEOUT) < 0 ? TIMEOUT : LONG_TIMEOUT;
         var errors = new ConcurrentHashMap<List<String>, Throwable>();
-        return PeerQueries.of(addresses, urls -> PeerObservation.ask(member.peers(), urls, timeout, searches)
+        return PeerQueries.of(addresses, urls -> PeerObservation.ask(member.peers(), urls, TIMEOUT, true)
                         .thenApply(Optional::of)
                         .exceptionally(error -> {
                             errors.put(urls, Futures.unwrap(error));
@@ -129,20 +115,10 @@ final class PeerPoller {
                         }))
                 .thenApplyAsync(
                         responses -> {
-                            failures = errors.entrySet().stream()
-                                    .collect(Collectors.toMap(
-                                            Map.Entry::getKey, each -> classify(each.getKey(), each.getValue())));
+                            failures = errors;
                             peers = List.copyOf(responses.values());
                             return peers;
                         },
                         member.loop());
-    }
-
-    /** One failed lookup or closed connection does not show that a peer is down. */
-    private PeerUnavailableException classify(List<String> urls, Throwable error) {
-        return error instanceof PeerUnavailableException known
-                        && (known.kind() != Kind.UNREACHABLE || failures.containsKey(urls))
-                ? known
-                : new PeerUnavailableException(String.valueOf(error.getMessage()));
     }
 }

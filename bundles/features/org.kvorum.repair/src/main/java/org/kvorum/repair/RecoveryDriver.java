@@ -62,9 +62,6 @@ final class RecoveryDriver {
     /** The member list when this process last ran a member, or else that in its store. */
     private final List<MemberInfo> known;
 
-    /** Whether it looks for a running cluster to return to. Otherwise it starts as its flags say, or not at all. */
-    private final boolean searches;
-
     private final PeerPoller poller;
     private final PeerHashes hashes;
     private final AutoRestore selfRestore;
@@ -106,8 +103,7 @@ final class RecoveryDriver {
         this.membersFile = membersFile;
         this.flags = flags;
         this.known = known.isEmpty() ? member.storedMembers() : known;
-        this.searches = flags.mayRepair() || member.corruption().isPresent();
-        this.poller = new PeerPoller(context, member, searches);
+        this.poller = new PeerPoller(context, member);
         this.hashes = new PeerHashes(context, member);
         this.selfRestore = new AutoRestore(context, backup);
         // A directory that has been part of a cluster is never mistaken for a new one.
@@ -138,9 +134,8 @@ final class RecoveryDriver {
         }
         member.loop().execute(() -> {
             // With a static list, a join needs no search either.
-            var begun = !searches || (flags.joins() && !flags.discovers())
-                    ? poller.discover()
-                    : CompletableFuture.completedFuture(null);
+            var begun =
+                    flags.joins() && !flags.discovers() ? poller.discover() : CompletableFuture.completedFuture(null);
             var unused = begun.whenComplete((found, failure) -> member.loop().execute(this::round));
         });
 
@@ -195,7 +190,7 @@ final class RecoveryDriver {
     private CompletableFuture<Map<List<String>, LogDigest>> logsOf(List<PeerObservation> peers) {
         return PeerQueries.of(
                 peers.stream()
-                        .filter(peer -> member.memberId() != 0 || BootstrapPolicy.waitsWithData(peer))
+                        .filter(peer -> member.memberId() != 0)
                         .map(PeerObservation::urls)
                         .toList(),
                 urls -> member.peers().logDigest(urls, TIMEOUT).thenApply(Optional::of));
@@ -254,26 +249,13 @@ final class RecoveryDriver {
         var progress = new RecoveryInput.Progress(
                 phase, context.nanos(), salt, nonce, hashes.agreeing(), selfRestore.backup());
         return new RecoveryInput(
-                self,
-                progress,
-                initialMembers,
-                poller.calls(),
-                peers,
-                poller.failures(),
-                logs,
-                context.now(),
-                poller.waited());
+                self, progress, initialMembers, poller.calls(), peers, logs, context.now(), poller.waited());
     }
 
     private CompletionStage<?> take(RecoveryStep step) {
         if (step instanceof RecoveryStep.Convince) {
             // After a crash, this member must not announce a second cluster ID.
             context.state().note(state -> state.bootstrapping(salt));
-        }
-        if (flags.joins()
-                && corruption == null
-                && (step instanceof RecoveryStep.Start || step instanceof RecoveryStep.Refuse)) {
-            poller.failures().forEach(RecoveryDriver::warnAsEtcd);
         }
         phase = phase.after(step, context.nanos());
         request = Optional.empty();
@@ -307,15 +289,6 @@ final class RecoveryDriver {
             return attempt((RecoveryStep.Change) step);
         }
         return CompletableFuture.completedFuture(null);
-    }
-
-    private static void warnAsEtcd(List<String> urls, Throwable failure) {
-        var url = urls.get(urls.size() - 1);
-        var reason = String.valueOf(failure.getMessage()).replace("no response from " + url + ": ", "");
-        LOG.atWarn()
-                .addKeyValue("address", url + "/members")
-                .addKeyValue("error", "Get \"" + url + "/members\": " + reason)
-                .log("failed to get cluster response");
     }
 
     /** After a failure, the next round decides again. */
@@ -447,14 +420,9 @@ final class RecoveryDriver {
         status = status(state, detail + " (" + cause + ")", error);
     }
 
-    /** A member that will take etcd's cluster ID announces it, so that its peers choose no other. */
     private Status status(State state, String detail, String error) {
-        if (!searches && state == State.EMPTY) {
-            long id = initialMembers == null || flags.joins() ? 0 : initialMembers.clusterId();
-            return new Status(State.BOOTSTRAP, detail, id != 0, id, error, request);
-        }
         long announced = phase instanceof Phase.Bootstrapping agreed ? agreed.clusterId() : 0;
-        return new Status(state, detail, searches && isBlank(), announced, error, request);
+        return new Status(state, detail, isBlank(), announced, error, request);
     }
 
     /** Returns whether this member allows bootstrapping an empty cluster. */
@@ -468,7 +436,8 @@ final class RecoveryDriver {
     private void remind(State state, String reason) {
         // The initial members of a new cluster are started one after another.
         boolean onlyDown = poller.failures().values().stream()
-                .allMatch(failure -> failure.kind() == PeerUnavailableException.Kind.REFUSED);
+                .allMatch(failure -> failure instanceof PeerUnavailableException peer
+                        && peer.kind() == PeerUnavailableException.Kind.REFUSED);
         boolean normal = state == State.EMPTY
                 && isBlank()
                 && request.isEmpty()

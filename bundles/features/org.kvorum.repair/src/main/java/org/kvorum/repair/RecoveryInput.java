@@ -19,7 +19,6 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerObservation;
-import org.kvorum.api.transport.PeerUnavailableException;
 
 /**
  * All that the {@link RecoveryPolicy} knows.
@@ -27,9 +26,7 @@ import org.kvorum.api.transport.PeerUnavailableException;
  * @param initialMembers {@code null} until the discovery has found them
  * @param calls the recent attempts of other members to connect to this one
  * @param peers the processes that have responded in this round
- * @param failures why the others have not, by their URLs
- * @param logs the digests of those that have sent one, by their URLs; requested if this member has a WAL, or if the
- *     peer waits with data
+ * @param logs the digests of those that have sent one, by their URLs; requested if this member has a WAL
  * @param now the time of the wall clock
  * @param waited the time since the recovery began
  */
@@ -39,7 +36,6 @@ record RecoveryInput(
         @Nullable InitialCluster initialMembers,
         List<PeerCall> calls,
         List<PeerObservation> peers,
-        Map<List<String>, PeerUnavailableException> failures,
         Map<List<String>, LogDigest> logs,
         Instant now,
         Duration waited) {

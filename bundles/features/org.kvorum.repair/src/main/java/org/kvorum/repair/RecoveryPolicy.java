@@ -13,6 +13,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerObservation;
 
 /**
@@ -67,7 +68,7 @@ final class RecoveryPolicy {
                 .mapToLong(report -> report.data().revision())
                 .min()
                 .orElse(0);
-        this.healthyQuorum = new RecoveryStep.HealthyQuorum(clusterId, healthy, voters() / 2 + 1, revision);
+        this.healthyQuorum = new RecoveryStep.HealthyQuorum(clusterId, healthy, MemberInfo.quorum(voters()), revision);
     }
 
     static RecoveryStep decide(RecoveryInput facts) {
@@ -77,13 +78,6 @@ final class RecoveryPolicy {
             if (bootstrap.isPresent()) {
                 return bootstrap.get();
             }
-        }
-        if (IdentityPolicy.isExpectedAgain(facts)) {
-            return new RecoveryStep.Start(new RecoveryOutcome.Restart());
-        }
-        if (!facts.self().flags().mayRepair()) {
-            return blocked("this member is blocked, and keeps its data. It starts when all members have the right"
-                    + " volumes. To replace it instead, " + REPLACE);
         }
         var conflict = IdentityPolicy.conflict(facts);
         if (conflict.isPresent()) {
@@ -176,13 +170,26 @@ final class RecoveryPolicy {
                 : REPLACE;
         return IdentityPolicy.needsApproval(facts, source, expected, removes)
                 .filter(reason -> !isApproved(expected))
-                .map(reason -> reason + "; nothing was changed. Check the volumes of all members")
+                .map(reason -> reason + "; nothing was changed. Check the volumes of all members" + bothSides())
                 .map(reason -> withoutQuorum()
                         .map(step -> empty ? step : blocked(reason + "; " + ((RecoveryStep.Wait) step).reason()))
                         .orElse(new RecoveryStep.RequestApproval(
                                 self.corruption() == null ? State.EMPTY : State.BLOCKED,
-                                reason + ". To replace this member, " + command,
+                                reason + ". To keep the running cluster and replace this member, " + command,
                                 token(expected))));
+    }
+
+    /** An intact WAL may be the right one. */
+    private String bothSides() {
+        var mine = self.data().log();
+        var theirs = facts.logs().getOrDefault(source.urls(), LogDigest.NONE);
+        return !self.hasUnfitWal()
+                ? ""
+                : ". This member has log index " + mine.lastIndex() + " of cluster "
+                        + Long.toHexString(mine.clusterId()) + "; " + names(otherVoters().stream()) + " run cluster "
+                        + Long.toHexString(clusterId)
+                        + (theirs.equals(LogDigest.NONE) ? "" : ", beyond log index " + theirs.commit())
+                        + ". To keep the data of this member, stop the others and start it once with --force-new-cluster";
     }
 
     /** The member fetches the approval, because anyone may send requests to a peer port. */

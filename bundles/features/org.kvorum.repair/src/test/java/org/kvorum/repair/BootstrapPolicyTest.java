@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +20,6 @@ import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerObservation;
-import org.kvorum.api.transport.PeerUnavailableException;
 
 /**
  * The decisions about a bootstrap and {@code --restore-if-empty}, of an empty one of the initial members m1, m2 and m3.
@@ -54,26 +52,24 @@ final class BootstrapPolicyTest {
                     NONE    | expecting | self      | blank     | see the log output of http://m1
                     """)
     void decides(RecoveryInput.Backup backup, String first, String second, String third, String expected) {
-        assertThat(decide(backup, List.of(first, second, third), false, true)).contains(expected);
+        assertThat(decide(backup, List.of(first, second, third), false)).contains(expected);
     }
 
-    /** The last two columns are the decisions of m1 without and with {@code --auto-repair}. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            false | etcd     | blank       | Bootstrap[term=1, clusterId=77] | Convince[term=1, clusterId=77]
-            false | REFUSED  | UNREACHABLE | Bootstrap[                      | waiting for m2
-            false | blank    | UNKNOWN     | cannot tell whether m3          | waiting for m3
-            false | blank    | corrupt     | cannot tell whether m3          | left to the repair
-            false | blank    | expecting   | --restore-if-empty              | --restore-if-empty
-            false | knows m1 | UNKNOWN     | has already been bootstrapped   | left to the repair
-            true  | added m1 | UNKNOWN     | Join[memberId=1                 | Join[memberId=1
-            true  | added m1 | knows m1    | has already been bootstrapped   | left to the repair
-            true  | REFUSED  | UNKNOWN     | cannot fetch cluster info       | left to the repair
+            false | etcd     | blank    | Convince[term=1, clusterId=77]
+            false | silent   | silent   | waiting for m2
+            false | blank    | joining  | waiting for m3
+            false | blank    | corrupt  | left to the repair
+            false | knows m1 | silent   | left to the repair
+            true  | added m1 | silent   | AsConfigured
+            true  | added m1 | knows m1 | left to the repair
+            true  | etcd     | silent   | left to the repair
+            true  | silent   | silent   | left to the repair
             """)
-    void decidesWithAnyFlags(boolean joins, String second, String third, String manual, String automatic) {
-        var kinds = List.of("self", second, third);
-        assertThat(decide(RecoveryInput.Backup.NONE, kinds, joins, false)).contains(manual);
-        assertThat(decide(RecoveryInput.Backup.NONE, kinds, joins, true)).contains(automatic);
+    void startsWithoutARepairOnlyIfItsIdIsUnused(boolean joins, String second, String third, String expected) {
+        assertThat(decide(RecoveryInput.Backup.NONE, List.of("self", second, third), joins))
+                .contains(expected);
     }
 
     /** m1 runs alone as cluster 77. Its token gives the IDs of the other cluster, or does not. */
@@ -81,7 +77,8 @@ final class BootstrapPolicyTest {
     @CsvSource(delimiter = '|', textBlock = """
             knows m1 | true  | 77          | false | true
             knows m1 | true  | 78          | false | true
-            added m1 | true  | 77          | false | true
+            added m1 | true  | 77          | false | false
+            knows m4 | true  | 77          | true  | false
             knows m1 | true  | 0x100000000 | true  | true
             knows m1 | true  | 0x100000000 | false | false
             added m1 | true  | 0x100000000 | true  | false
@@ -94,23 +91,16 @@ final class BootstrapPolicyTest {
         var list = new PeerClient.MemberList(
                 clusterId, peer(urls, kind).orElseThrow().members());
         var own = initialMember(1);
-        assertThat(BootstrapPolicy.isRefutedBy(
+        assertThat(IdentityPolicy.isListedBy(
                         new PeerObservation(urls, null, list, quorum),
                         new InitialCluster(77, List.of(own)),
+                        own.name(),
                         own.peerUrls(),
                         any -> new InitialCluster(-1, List.of(initialMember(sameToken ? 2 : 9)))))
                 .isEqualTo(refuted);
     }
 
-    private static String decide(RecoveryInput.Backup backup, List<String> kinds, boolean joins, boolean mayRepair) {
-        var failures = new HashMap<List<String>, PeerUnavailableException>();
-        for (var kind : PeerUnavailableException.Kind.values()) {
-            if (kinds.contains(kind.name())) {
-                failures.put(
-                        initialMember(kinds.indexOf(kind.name()) + 1).peerUrls(),
-                        new PeerUnavailableException("", kind));
-            }
-        }
+    private static String decide(RecoveryInput.Backup backup, List<String> kinds, boolean joins) {
         var own = initialMember(kinds.indexOf("self") + 1);
         var peers = IntStream.rangeClosed(1, 3)
                 .mapToObj(number -> peer(initialMember(number).peerUrls(), kinds.get(number - 1)))
@@ -121,7 +111,7 @@ final class BootstrapPolicyTest {
                 new RecoveryInput.Self(
                         own.name(),
                         own.peerUrls(),
-                        new Flags(INITIAL_MEMBERS, 1, false, joins, false, mayRepair, mayRepair),
+                        new Flags(INITIAL_MEMBERS, 1, false, joins, false, true),
                         true,
                         List.of(),
                         1,
@@ -139,7 +129,6 @@ final class BootstrapPolicyTest {
                 INITIAL_MEMBERS,
                 List.of(),
                 peers,
-                failures,
                 Map.of(),
                 Instant.EPOCH,
                 Duration.ofMinutes(1)));
@@ -188,6 +177,9 @@ final class BootstrapPolicyTest {
             case "data" -> Optional.of(new PeerObservation(urls, running, list, false));
             case "etcd" -> Optional.of(new PeerObservation(urls, null, list, false));
             case "knows m1" -> listing(urls, "m1", List.of("http://m1:2379"));
+            case "knows m4" -> listing(urls, "m4", List.of("http://m1:2379"));
+            case "joining" ->
+                Optional.of(new PeerObservation(urls, null, new PeerClient.MemberList(77, List.of()), false));
             case "added m1" -> listing(urls, "", List.of());
             default -> Optional.empty();
         };
@@ -200,7 +192,7 @@ final class BootstrapPolicyTest {
     }
 
     private static Optional<PeerObservation> idle(List<String> urls, State state, boolean blank) {
-        return Optional.of(new PeerObservation(urls, RepairReport.withoutData(state, "", blank), null, false));
+        return Optional.of(new PeerObservation(urls, RepairReport.withoutData(state, "", blank, 0), null, false));
     }
 
     private static MemberInfo initialMember(int number) {

@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -79,7 +78,10 @@ final class HistoryPolicyTest {
             peers.add(
                     blocked.test(i)
                             ? new PeerObservation(
-                                    urls, RepairReport.withoutData(RepairReport.State.BLOCKED, "", false), null, false)
+                                    urls,
+                                    RepairReport.withoutData(RepairReport.State.BLOCKED, "", false, 0),
+                                    null,
+                                    false)
                             : new PeerObservation(urls, null, new PeerClient.MemberList(1, members), false));
         }
         var urls = peers.remove(own).urls();
@@ -95,7 +97,7 @@ final class HistoryPolicyTest {
         var self = new RecoveryInput.Self(
                 "",
                 urls,
-                new Flags(null, 1, false, false, false, true, false),
+                new Flags(null, 1, false, false, false, false),
                 false,
                 List.of(),
                 1,
@@ -103,15 +105,7 @@ final class HistoryPolicyTest {
                 data);
         var progress = new RecoveryInput.Progress(new Phase.Waiting(), 0, 1, 1, null, RecoveryInput.Backup.NONE);
         return HistoryPolicy.decide(new RecoveryInput(
-                        self,
-                        progress,
-                        null,
-                        List.of(),
-                        peers,
-                        Map.of(),
-                        digests,
-                        Instant.EPOCH,
-                        Duration.ofMinutes(1)))
+                        self, progress, null, List.of(), peers, digests, Instant.EPOCH, Duration.ofMinutes(1)))
                 .isPresent();
     }
 }

@@ -56,7 +56,7 @@ final class RecoveryPolicyTest {
     private final Set<Long> approved = new HashSet<>();
     private RecoveryInput.Files files = RecoveryInput.Files.WITH_WAL;
     private String name = "m3";
-    private Flags flags = new Flags(INITIAL, TOKEN, false, false, true, true, true);
+    private Flags flags = new Flags(INITIAL, TOKEN, false, false, true, true);
     private long dataCluster = CLUSTER;
     private long dataMember = 3;
     private long freeBytes = Long.MAX_VALUE;
@@ -247,12 +247,12 @@ final class RecoveryPolicyTest {
 
         name = "m3";
         var alone = new InitialCluster(OTHER_CLUSTER, List.of(voter(3)));
-        flags = new Flags(alone, TOKEN, false, false, true, true, true);
+        flags = new Flags(alone, TOKEN, false, false, true, true);
         assertBlocked("do not match cluster 4d");
 
         var otherToken =
                 new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
-        flags = new Flags(otherToken, TOKEN + 1, false, true, true, true, true);
+        flags = new Flags(otherToken, TOKEN + 1, false, true, true, true);
         assertBlocked("do not match cluster 4d");
 
         members.remove(2);
@@ -263,10 +263,10 @@ final class RecoveryPolicyTest {
     @Test
     void flagsOfAClusterThatHasGrownNeedItsTokenOrComeFromMemberAdd() {
         var grown = new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
-        flags = new Flags(grown, TOKEN, false, false, true, true, true);
+        flags = new Flags(grown, TOKEN, false, false, true, true);
         assertThat(decide()).isInstanceOf(RecoveryStep.Leave.class);
 
-        flags = new Flags(grown, TOKEN + 1, false, true, false, true, true);
+        flags = new Flags(grown, TOKEN + 1, false, true, false, true);
         assertThat(decide()).isInstanceOf(RecoveryStep.Leave.class);
     }
 
@@ -348,7 +348,7 @@ final class RecoveryPolicyTest {
     /** Tries every finding, owner and member list. */
     @Test
     void onlyTheCorruptWalOfTheExpectedMemberIsQuarantinedWithoutAnApproval() {
-        flags = new Flags(INITIAL, TOKEN, false, false, true, true, false);
+        flags = new Flags(INITIAL, TOKEN, false, false, true, false);
         wanted = true;
         for (var listed : List.of(voter(3), new MemberInfo(3, "", urls(3), List.of(), true), voter(4))) {
             members.set(2, listed);
@@ -418,7 +418,6 @@ final class RecoveryPolicyTest {
                 calls,
                 peers.values().stream().map(Supplier::get).toList(),
                 Map.of(),
-                Map.of(),
                 now,
                 Duration.ZERO));
     }
@@ -428,7 +427,7 @@ final class RecoveryPolicyTest {
     }
 
     private static PeerObservation idle(int number, State state) {
-        return new PeerObservation(urls(number), RepairReport.withoutData(state, "", true), null, false);
+        return new PeerObservation(urls(number), RepairReport.withoutData(state, "", true, 0), null, false);
     }
 
     private RepairReport report(long id, State state) {

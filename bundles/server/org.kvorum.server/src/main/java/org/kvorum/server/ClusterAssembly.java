@@ -5,18 +5,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.RequestException;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.server.admission.AuthFreshness;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.CorruptionChecks;
 import org.kvorum.server.cluster.Downgrades;
-import org.kvorum.server.cluster.HistoryGuard;
 import org.kvorum.server.cluster.Joining;
 import org.kvorum.server.cluster.MemberVersions;
 import org.kvorum.server.cluster.Promotion;
@@ -128,22 +125,10 @@ final class ClusterAssembly {
                 membership,
                 peers::client,
                 member -> proposer.raiseAlarm(member, AlarmRequest.CORRUPT));
-        boolean isNew = HistoryGuard.isNew(data.log()) && 1 < data.log().lastIndex();
         Supplier<CompletableFuture<ApplyResult>> publication = () -> {
             runtime.failPoints().reach(FailPoint.BEFORE_PUBLISHING);
-            var attributes = new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS));
-            // The guard relies on this: a member that is listed as started has an entry of a leader on its disk.
-            if (!isNew) {
-                return proposer.propose(attributes);
-            }
-            long begunNanos = ticker.nanos();
-            return raft.barrier
-                    .linearizable()
-                    .exceptionallyCompose(failure -> RequestException.failed(
-                            runtime.lifecycle().isStopped()
-                                    ? ErrorCode.STOPPED
-                                    : raft.leadership.timeoutReason(begunNanos)))
-                    .thenCompose(read -> proposer.propose(attributes));
+            return proposer.propose(
+                    new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS)));
         };
         joining =
                 new Joining(id, options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberDiagnostics;
@@ -29,7 +31,6 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
-import org.kvorum.server.cluster.HistoryGuard;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
@@ -65,7 +66,6 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.MemberParts;
-import org.kvorum.server.start.Recovered;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.times.RevisionClock;
 import org.kvorum.server.times.TimesFile;
@@ -89,7 +89,6 @@ final class MemberAssembly {
     private final LeaseExpiry leaseExpiry;
     private final RevisionClock revisionClock;
     private final Extensions extensions;
-    private final HistoryGuard history;
     private final EventFile events;
     private final HealthTracker health;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
@@ -123,7 +122,8 @@ final class MemberAssembly {
             TrackingEnvironment resources,
             ServerSettings options,
             Lifecycle lifecycle,
-            @Nullable Recovered recovered) {
+            Extensions.@Nullable Opened recovery,
+            @Nullable RecoveryOutcome identity) {
         wals = parts.wals();
         tenant = resources.track(resources.memory().join());
         watchdogLoop = resources.newEventLoop("kvorum-watchdog", lifecycle::fail);
@@ -134,8 +134,8 @@ final class MemberAssembly {
         var listener = resources.track(parts.listen(options));
         var loops = Loops.of(resources, listener, lifecycle::fail);
         runtime = new MemberRuntime(options, resources, parts.metrics(), parts.tracer(), loops, watchdog, lifecycle);
-        extensions = openExtensions(parts, resources, options, recovered);
-        data = new Bootstrap(parts, resources, runtime).open(recovered == null ? null : recovered.outcome());
+        extensions = openExtensions(parts, resources, options, recovery);
+        data = new Bootstrap(parts, resources, runtime).open(identity);
 
         state = new StateAssembly(runtime, parts, data, resources);
         tenant.measureData(state::dataBytesInHeap);
@@ -180,7 +180,7 @@ final class MemberAssembly {
         roles = newRoles(leases, questions);
 
         var recoveries = new RecoveryRequests(
-                extensions.recovery().filter(any -> options.get(Setting.AUTO_REPAIR)),
+                extensions.recovery(),
                 runtime,
                 data.memberId(),
                 data.membership(),
@@ -188,8 +188,6 @@ final class MemberAssembly {
                 raft.barrier,
                 storage.snapshotSender);
         raft.consensus.attach(newOutput(newApplier(writes), leases));
-        history = new HistoryGuard(
-                runtime, data.membership(), raft.peers, raft.consensus, data.clusterId(), data.memberId());
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
                 new RaftPeerHandler(
@@ -215,12 +213,11 @@ final class MemberAssembly {
     }
 
     private void called(PeerCall call) {
-        history.called(call);
         extensions.all().forEach(each -> each.extension().called(call));
     }
 
     private boolean receive(Message message) {
-        if (!history.accepts(message)) {
+        if (!raft.peers.passes(message)) {
             return true;
         }
         health.received(message);
@@ -246,11 +243,14 @@ final class MemberAssembly {
     }
 
     private static Extensions openExtensions(
-            MemberParts parts, TrackingEnvironment resources, ServerSettings options, @Nullable Recovered recovered) {
+            MemberParts parts,
+            TrackingEnvironment resources,
+            ServerSettings options,
+            Extensions.@Nullable Opened recovery) {
         var all = new ArrayList<Extensions.Opened>();
-        if (recovered != null) {
-            all.add(recovered.by());
-            resources.track(recovered.by().extension()::stop);
+        if (recovery != null) {
+            all.add(recovery);
+            resources.track(recovery.extension()::stop);
         }
         for (var factory : parts.extensions(options.config())) {
             if (!factory.recovers()) {
@@ -437,11 +437,10 @@ final class MemberAssembly {
         leaseExpiry.start();
         revisionClock.start(cluster.joining.joined());
         state.space.start();
-        raft.peers.filterBy(history::filter);
-        history.start(data.log(), data.recovered(), data::forEachEntry, raft.applied::get);
+        extensions.recovery().ifPresent(recovery -> raft.peers.filterBy(recovery::passes));
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
-        raft.consensus.start();
+        raft.consensus.start(data.hasNewLog() ? runtime.options().newSoleVoterDelay() : Duration.ZERO);
         startWatchdog();
         var delays = runtime.environment().cpuDelays();
         if (delays.isPresent()) {
@@ -467,7 +466,8 @@ final class MemberAssembly {
                     .start(new Supervised(
                             member,
                             state.machine.store(),
-                            data.recovered(),
+                            data.hasNewLog(),
+                            raft.consensus,
                             loopOf(each.factory().name()),
                             runtime,
                             data.membership(),

@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.extension.RecoveryOutcome;
@@ -26,11 +27,11 @@ import org.kvorum.server.recovery.RecoveryHost;
 import org.kvorum.server.runtime.CorruptionClassifier;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.EmptyMember;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.InitialMembers;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.NoDataException;
-import org.kvorum.server.start.Recovered;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.MemberSettings;
@@ -42,9 +43,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a member, with OSGi and without: immediately if its data is usable. Otherwise it opens only the peer port,
- * until the extension that recovers members has decided how it may start. The sequence is the same for all flags; see
- * "Startup" in docs/internals/architecture.md.
+ * Starts a member, with OSGi and without. As in etcd, there are three cases:
+ *
+ * <ol>
+ *   <li>A WAL exists. The member runs on it, and ignores the {@code --initial-…} flags.
+ *   <li>The cluster is new. The member bootstraps it, unless an initial member shows that its ID has run before.
+ *   <li>The cluster exists. The member gets its ID and the member list from another member.
+ * </ol>
+ *
+ * <p>With {@code --auto-repair}, an extension recovers an empty or corrupt member first. "Startup" in
+ * docs/internals/architecture.md has the diagram of the {@link State}s.
  */
 public final class MemberStart implements StartedMember {
     private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
@@ -52,7 +60,7 @@ public final class MemberStart implements StartedMember {
 
     private final MemberParts parts;
     private final Discovery discovery;
-    private final Extensions.Opened recovery;
+    private final Extensions.@Nullable Opened recovery;
     private final Consumer<Throwable> failure;
     private final CompletableFuture<KvorumMember> ready = new CompletableFuture<>();
     private volatile MemberSettings config;
@@ -66,15 +74,29 @@ public final class MemberStart implements StartedMember {
     private @Nullable EventLoop searchLoop;
     private @Nullable CompletableFuture<DiscoveredCluster> search;
 
-    private @Nullable RecoveryHost recovering;
-    private @Nullable RunningMember running;
-    private boolean ended;
+    private State state = new State.Reading();
+
+    private sealed interface State {
+        /** The member reads its data directory. */
+        record Reading() implements State {}
+
+        /** It has no WAL, and queries the other initial members. Only its peer port is open. */
+        record Querying(EmptyMember member) implements State {}
+
+        /** The extension waits, or prepares the data directory. Only the peer port is open. */
+        record Recovering(RecoveryHost host) implements State {}
+
+        /** It takes part in Raft. */
+        record Running(RunningMember member) implements State {}
+
+        record Closed() implements State {}
+    }
 
     private MemberStart(
             MemberParts parts,
             MemberSettings config,
             Discovery discovery,
-            Extensions.Opened recovery,
+            Extensions.@Nullable Opened recovery,
             Consumer<Throwable> failure) {
         this.parts = parts;
         this.config = config;
@@ -90,13 +112,12 @@ public final class MemberStart implements StartedMember {
      */
     public static MemberStart begin(
             MemberParts parts, MemberSettings config, Discovery discovery, Consumer<Throwable> failure) {
-
         var recovery = parts.extensions(config).stream()
                 .filter(MemberExtensionFactory::recovers)
                 .findFirst()
                 .map(factory -> new Extensions.Opened(
                         factory, factory.open(config, parts.source(), new Offline(parts), parts.metrics())))
-                .orElseThrow();
+                .orElse(null);
         return new MemberStart(parts, config, discovery, recovery, failure).begin(null);
     }
 
@@ -104,17 +125,118 @@ public final class MemberStart implements StartedMember {
         try {
             // An invalid value must not be found only after a discovery or a repair.
             var unused = new ServerSettings(config).maxClusterVersion();
-            requireKnownFormat();
             // A WAL that was missing may be back.
-            if (known != null && !(known.part() == Corruption.Part.LOG && known.intact())) {
-                recover(known);
+            if (recovery != null && known != null && !(known.part() == Corruption.Part.LOG && known.intact())) {
+                requireKnownFormat();
+                recover(recovery, known);
             } else {
-                runOrRecover(new RecoveryOutcome.Restart());
+                start(new RecoveryOutcome.Restart());
             }
         } catch (RuntimeException | Error e) {
             ready.completeExceptionally(e);
         }
         return this;
+    }
+
+    /** Reads the data directory; {@code how} applies only if it has no WAL. */
+    private void start(RecoveryOutcome how) {
+        requireKnownFormat();
+        var options = new ServerSettings(config);
+        new UnfinishedRestore(parts, options).requireNone();
+        boolean hasLog = parts.hasLog(options);
+        if (how instanceof RecoveryOutcome.AsConfigured
+                || (how instanceof RecoveryOutcome.Restart && !hasLog && recovery == null)) {
+            query();
+            return;
+        }
+        // Before a repair changes the cluster, this attempt also shows that the disk and the settings are usable.
+        boolean forced = config.get(Setting.FORCE_NEW_CLUSTER);
+        try {
+            var finding = findingFile().read().filter(any -> hasLog && !forced);
+            if (finding.isPresent()) {
+                throw findingFile().refusal(finding.get());
+            }
+            run(how instanceof RecoveryOutcome.Bootstrap ? discover().join() : config, how);
+        } catch (RuntimeException e) {
+            var found = CorruptionClassifier.of(e).filter(any -> !forced).orElse(null);
+            if (recovery == null || (found == null && !(e instanceof NoDataException))) {
+                throw e;
+            }
+            recover(recovery, found);
+        }
+    }
+
+    /** Finds out how a member without a WAL bootstraps or joins its cluster. */
+    private void query() {
+        synchronized (lock) {
+            if (!(state instanceof State.Closed)) {
+                var loop = loop();
+                var empty = new EmptyMember(parts, new ServerSettings(config), loop);
+                await(
+                        new State.Querying(empty),
+                        CompletableFuture.supplyAsync(this::initialMembers, loop)
+                                .thenCompose(found -> found)
+                                .thenComposeAsync(empty::identify, loop));
+            }
+        }
+    }
+
+    /** Leaves a member that is empty, or has the given corruption, to the extension. */
+    private void recover(Extensions.Opened by, @Nullable Corruption found) {
+        synchronized (lock) {
+            if (!(state instanceof State.Closed)) {
+                var host = new RecoveryHost(
+                        parts,
+                        new ServerSettings(config),
+                        by.extension(),
+                        parts.extensions(config).stream().anyMatch(MemberExtensionFactory::followsLog),
+                        loop(),
+                        found,
+                        this::initialMembers,
+                        this::failed);
+                // Also if the next call fails, the port is closed at the end.
+                state = new State.Recovering(host);
+                await(state, host.recover());
+            }
+        }
+    }
+
+    /** Enters a state, and starts again with its outcome. Called under the lock. */
+    private void await(State waiting, CompletableFuture<RecoveryOutcome> outcome) {
+        state = waiting;
+        var unused = outcome.thenAcceptAsync(this::proceed, loop())
+                .whenCompleteAsync(
+                        (done, error) -> {
+                            if (error != null) {
+                                ready.completeExceptionally(Futures.unwrap(error));
+                            }
+                        },
+                        loop());
+    }
+
+    private void proceed(RecoveryOutcome how) {
+        State waiting;
+        synchronized (lock) {
+            waiting = state;
+            if (waiting instanceof State.Closed) {
+                return;
+            }
+            state = new State.Reading();
+        }
+        closePeerPort(waiting);
+        if (how instanceof RecoveryOutcome.Removed) {
+            failure.accept(new RemovedException());
+        } else {
+            start(how);
+        }
+    }
+
+    private static void closePeerPort(State waiting) {
+        if (waiting instanceof State.Querying querying) {
+            querying.member().close();
+        } else if (waiting instanceof State.Recovering recovering) {
+            recovering.host().close();
+        }
     }
 
     @Override
@@ -133,29 +255,6 @@ public final class MemberStart implements StartedMember {
 
     private FindingFile findingFile() {
         return new FindingFile(parts.environment().disk(), new ServerSettings(config));
-    }
-
-    /** Returns what an earlier process has recorded, unless the operator has chosen this data anyway. */
-    private Optional<Corruption> finding() {
-        return findingFile().read().filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER) && hasLog());
-    }
-
-    private void rejectIfFindingExists() {
-        finding().ifPresent(found -> {
-            throw new StartException(
-                    found.part(),
-                    found.finding(),
-                    "start with --auto-repair, and see \"When a member needs an operator\" in docs/operate/self-repair.md");
-        });
-    }
-
-    private boolean hasLog() {
-        var wal = new ServerSettings(config).wal();
-        try {
-            return parts.wals().exists(parts.environment().disk(), wal);
-        } catch (IOException e) {
-            throw new StartException("cannot read " + wal.walDirectory() + ": " + FileFailure.reason(e), e);
-        }
     }
 
     /** Returns the loop for the time before the member runs. */
@@ -184,6 +283,10 @@ public final class MemberStart implements StartedMember {
                 .with(Setting.INITIAL_CLUSTER_TOKEN, cluster.token()));
     }
 
+    private CompletableFuture<InitialCluster> initialMembers() {
+        return discover().thenApply(found -> InitialMembers.initialMembers(parts, new ServerSettings(found)));
+    }
+
     private void requireKnownFormat() {
         try {
             new ServerSettings(config)
@@ -192,81 +295,14 @@ public final class MemberStart implements StartedMember {
         } catch (IOException e) {
             throw cannotOpen(e);
         }
-        recovery.extension().checkFiles();
+        if (recovery != null) {
+            recovery.extension().checkFiles();
+        }
     }
 
     private StartException cannotOpen(IOException cause) {
         return new StartException(
                 "cannot open --data-dir " + config.dataDirectory() + ": " + FileFailure.text(cause), cause);
-    }
-
-    private void runOrRecover(RecoveryOutcome how) {
-        new UnfinishedRestore(parts, new ServerSettings(config)).requireNone();
-        // Before a repair changes the cluster, the attempt must show that the disk and the settings are usable.
-        if (how instanceof RecoveryOutcome.Restart && !config.get(Setting.AUTO_REPAIR) && !hasLog()) {
-            recover(null);
-            return;
-        }
-        try {
-            rejectIfFindingExists();
-            // The recovery has run the discovery before it lets a member bootstrap a cluster.
-            run(how instanceof RecoveryOutcome.Bootstrap ? discover().join() : config, new Recovered(recovery, how));
-        } catch (NoDataException e) {
-            recover(null);
-        } catch (RuntimeException e) {
-            recover(CorruptionClassifier.of(e)
-                    .filter(found -> mayPass(found) && !config.get(Setting.FORCE_NEW_CLUSTER))
-                    .orElseThrow(() -> e));
-        }
-    }
-
-    /** Returns whether waiting can help: through a repair, or because other members get the right volumes. */
-    private boolean mayPass(Corruption found) {
-        return config.get(Setting.AUTO_REPAIR) || found.part().isRecorded() || found.part() == Corruption.Part.IDENTITY;
-    }
-
-    private void recover(@Nullable Corruption found) {
-        CompletableFuture<RecoveryOutcome> recovered;
-        RecoveryHost waiting;
-        EventLoop loop;
-        synchronized (lock) {
-            if (ended) {
-                return;
-            }
-            loop = loop();
-            waiting = new RecoveryHost(
-                    parts,
-                    new ServerSettings(config),
-                    recovery.extension(),
-                    parts.extensions(config).stream().anyMatch(MemberExtensionFactory::followsLog),
-                    loop,
-                    found,
-                    () -> discover()
-                            .thenApply(bootstrapped ->
-                                    InitialMembers.initialMembers(parts, new ServerSettings(bootstrapped))),
-                    this::failed);
-            recovering = waiting;
-            recovered = waiting.recover();
-        }
-        var unused = recovered
-                .thenAcceptAsync(
-                        how -> {
-                            waiting.close();
-                            synchronized (lock) {
-                                recovering = null;
-                            }
-                            if (how instanceof RecoveryOutcome.Removed) {
-                                failure.accept(new RemovedException());
-                            } else {
-                                requireKnownFormat();
-                                runOrRecover(how);
-                            }
-                        },
-                        loop)
-                .exceptionally(error -> {
-                    ready.completeExceptionally(Futures.unwrap(error));
-                    return null;
-                });
     }
 
     private void failed(Throwable cause) {
@@ -275,39 +311,43 @@ public final class MemberStart implements StartedMember {
                 ? Optional.of(new Corruption(
                         Corruption.Part.MEMBERSHIP, "the member in this data directory was removed from the cluster"))
                 : CorruptionClassifier.of(cause);
-        found.filter(each -> each.part().isRecorded()).ifPresent(findingFile()::write);
-        var waitsFor = found.filter(this::mayPass).orElse(null);
-        corruption = waitsFor;
-        failure.accept(waitsFor == null ? cause : new RestartException(waitsFor));
+        var recorded = found.filter(each -> each.part().isRecorded());
+        recorded.ifPresent(findingFile()::write);
+        if (recovery != null && found.isPresent()) {
+            corruption = found.get();
+            failure.accept(new RestartException(found.get()));
+        } else {
+            failure.accept(recorded.<Throwable>map(findingFile()::refusal).orElse(cause));
+        }
     }
 
     private long idOf(String self, String token) {
         return parts.memberships().initial(self, token).members().get(0).id();
     }
 
-    private void run(MemberSettings settings, Recovered recovered) {
+    private void run(MemberSettings settings, RecoveryOutcome how) {
         RunningMember member;
         synchronized (lock) {
-            if (ended) {
+            if (state instanceof State.Closed) {
                 return;
             }
-            member = open(settings, recovered);
-            running = member;
+            member = open(settings, how);
+            state = new State.Running(member);
         }
         var unused = member.ready().thenRun(() -> ready.complete(member));
     }
 
     /** Reports corruption only if a second attempt, which reads all data again, finds it too. */
-    private RunningMember open(MemberSettings settings, Recovered recovered) {
+    private RunningMember open(MemberSettings settings, RecoveryOutcome how) {
         try {
-            return RunningMember.start(parts, settings, recovered, this::failed);
+            return RunningMember.start(parts, settings, recovery, how, this::failed);
         } catch (RuntimeException e) {
             var found = CorruptionClassifier.of(e).orElseThrow(() -> e);
             LOG.atWarn().addKeyValue("error", found.finding()).log("a check of the data has failed; reading it again");
             if (found.part() == Corruption.Part.LOG) {
                 requireKnownDatabase();
             }
-            return RunningMember.start(parts, settings, recovered, this::failed);
+            return RunningMember.start(parts, settings, recovery, how, this::failed);
         }
     }
 
@@ -324,7 +364,7 @@ public final class MemberStart implements StartedMember {
     /** Returns the member while it runs, even before it is ready. Blocks while it reads its disk. */
     public Optional<RunningMember> running() {
         synchronized (lock) {
-            return Optional.ofNullable(running);
+            return state instanceof State.Running running ? Optional.of(running.member()) : Optional.empty();
         }
     }
 
@@ -349,20 +389,17 @@ public final class MemberStart implements StartedMember {
     }
 
     private void end(Consumer<RunningMember> how) {
-        RunningMember member;
+        State last;
         EventLoop loop;
         synchronized (lock) {
-            ended = true;
-            member = running;
-            running = null;
+            last = state;
+            state = new State.Closed();
             loop = searchLoop;
-            if (recovering != null) {
-                recovering.cancel();
-            }
         }
-
-        if (member != null) {
-            how.accept(member);
+        if (last instanceof State.Running running) {
+            how.accept(running.member());
+        } else if (last instanceof State.Recovering recovering) {
+            recovering.host().cancel();
         }
         if (loop != null && ready.isDone()) {
             // The loop has no work left, but may run a callback that waits for this thread.
@@ -371,20 +408,13 @@ public final class MemberStart implements StartedMember {
             loop.close();
         }
         CompletableFuture<DiscoveredCluster> asked;
-        RecoveryHost waiting;
-
         synchronized (lock) {
             asked = search;
-            waiting = recovering;
-            recovering = null;
         }
         if (asked != null) {
             asked.cancel(false);
         }
-
-        if (waiting != null) {
-            waiting.close();
-        }
+        closePeerPort(last);
         ready.completeExceptionally(new CancellationException("the member was closed before it was ready"));
     }
 }

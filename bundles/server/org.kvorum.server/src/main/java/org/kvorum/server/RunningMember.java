@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
@@ -26,10 +27,11 @@ import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.StartException;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
+import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.Lifecycle;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.MemberParts;
-import org.kvorum.server.start.Recovered;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.state.AutoCompactor;
 import org.kvorum.settings.FeatureGate;
@@ -57,16 +59,25 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
      * @throws StartException if the member cannot start; all resources are then closed, and the caller may try again
      */
     public static RunningMember start(MemberParts parts, MemberSettings settings, Consumer<Throwable> failure) {
-        return start(parts, settings, null, failure);
+        return start(parts, settings, null, null, failure);
     }
 
-    /** Starts a member, with the extension that recovers it if it has one. */
+    /** Starts a member, with the extension that recovers it if it has one; see {@link Bootstrap#open}. */
     static RunningMember start(
-            MemberParts parts, MemberSettings settings, @Nullable Recovered recovered, Consumer<Throwable> failure) {
+            MemberParts parts,
+            MemberSettings settings,
+            Extensions.@Nullable Opened recovery,
+            @Nullable RecoveryOutcome identity,
+            Consumer<Throwable> failure) {
         var resources = new TrackingEnvironment(parts.environment());
         try {
             return new RunningMember(new MemberAssembly(
-                    parts.with(resources), resources, new ServerSettings(settings), new Lifecycle(failure), recovered));
+                    parts.with(resources),
+                    resources,
+                    new ServerSettings(settings),
+                    new Lifecycle(failure),
+                    recovery,
+                    identity));
         } catch (RuntimeException | Error e) {
             resources.closeAll();
             throw e;

@@ -13,7 +13,6 @@ import org.kvorum.lease.HeapLessorFactory;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.mvcc.MvccStoreFactory;
 import org.kvorum.policy.FilePolicyFactory;
-import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.PartList;
 import org.kvorum.spi.storage.StorageEngine;
@@ -47,8 +46,7 @@ public final class RealParts {
                 parts.policies(),
                 parts.transports(),
                 parts.databases(),
-                parts.metrics(),
-                new AutoRepairFactory());
+                parts.metrics());
         return new PartList(Stream.<Object>concat(factories, Stream.of(more)).toList());
     }
 
@@ -86,6 +84,6 @@ public final class RealParts {
                 metrics,
                 () -> engines,
                 () -> null,
-                new PartList(List.of(environment, new BackendMembershipFactory(), new AutoRepairFactory())));
+                new PartList(List.of(environment, new BackendMembershipFactory())));
     }
 }

@@ -14,6 +14,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -48,6 +49,14 @@ public interface MemberExtension {
     default void called(PeerCall call) {}
 
     /**
+     * Returns whether the running member may receive or send a Raft message; otherwise the message is dropped. Called
+     * only if the factory {@linkplain MemberExtensionFactory#recovers recovers}. Cheap.
+     */
+    default boolean passes(Message message) {
+        return true;
+    }
+
+    /**
      * Receives a log entry that the state contains, if the factory {@linkplain MemberExtensionFactory#followsLog
      * follows the log}. Called on the apply loop, in order; before {@link #start} also for the applied entries that are
      * still in the log. The entries that a leader's snapshot replaces are left out.
@@ -68,8 +77,8 @@ public interface MemberExtension {
     }
 
     /**
-     * Returns the state of the recovery for other members; with {@code --auto-repair} also while the member runs.
-     * Called only if the factory {@linkplain MemberExtensionFactory#recovers recovers}.
+     * Returns the state of the recovery for other members, also while the member runs. Called only if the factory
+     * {@linkplain MemberExtensionFactory#recovers recovers}.
      */
     default CompletableFuture<RepairReport> report() {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this extension recovers no member"));

@@ -35,7 +35,7 @@ public interface MemberExtensionFactory {
     /**
      * Returns whether the extension {@linkplain MemberExtension#recover recovers} a member that is empty or cannot run
      * on its data. It is opened once, and kept when the member restarts; other extensions are opened for each run. A
-     * member has exactly one such extension.
+     * member has at most one such extension.
      */
     default boolean recovers() {
         return false;

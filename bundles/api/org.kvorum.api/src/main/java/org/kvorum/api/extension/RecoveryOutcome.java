@@ -5,11 +5,14 @@ import java.util.List;
 import org.kvorum.api.member.MemberInfo;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** How a member starts after its recovery. */
+/** How a member starts after it has waited. */
 @ProviderType
 public sealed interface RecoveryOutcome {
     /** From whatever its data directory has now. */
     record Restart() implements RecoveryOutcome {}
+
+    /** As an empty member without a recovery does: it queries the initial members, and bootstraps or joins. */
+    record AsConfigured() implements RecoveryOutcome {}
 
     /**
      * As an initial member.

@@ -16,7 +16,9 @@ public record RequiredExtension(String name, String user) {
     /** Returns the extensions that the settings require, and that none of the factories provides. */
     public static List<RequiredExtension> missing(MemberSettings settings, List<MemberExtensionFactory> factories) {
         var missing = new ArrayList<RequiredExtension>();
-        missing.add(new RequiredExtension("repair", "the startup"));
+        if (settings.get(Setting.AUTO_REPAIR)) {
+            missing.add(new RequiredExtension("repair", "--" + Setting.AUTO_REPAIR.flag()));
+        }
         if (!settings.get(Setting.BACKUP_TO).isEmpty()) {
             missing.add(new RequiredExtension("backup", "--" + Setting.BACKUP_TO.flag()));
         }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
@@ -13,6 +14,7 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.storage.SnapshotContent;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
@@ -62,8 +64,11 @@ public interface SupervisedMember {
     /** Stops the member with a {@link RestartException}. */
     void restart(Corruption corruption);
 
-    /** Returns whether an operator has restored this data, or forced a new cluster on it. */
-    boolean isRecovered();
+    /** Returns whether the member has started without an entry of a leader, as after a bootstrap or a restore. */
+    boolean hasNewLog();
+
+    /** Returns the digest of the Raft log. */
+    CompletionStage<LogDigest> logDigest();
 
     /** Returns whether the member's data may be copied: it has no fault, and every extension trusts it. */
     boolean isTrusted();

@@ -63,7 +63,7 @@ public record ClusterHealth(List<MemberInfo> members, Map<Long, MemberHealth> re
 
     /** Returns the number of voters that a commit needs. */
     public int quorum() {
-        return voters().size() / 2 + 1;
+        return MemberInfo.quorum(voters().size());
     }
 
     /** Returns whether there is evidence that this leader cannot commit, even if it has no entries. */

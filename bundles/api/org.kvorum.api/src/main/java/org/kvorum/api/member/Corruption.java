@@ -25,9 +25,9 @@ public record Corruption(Part part, String finding, boolean intact) {
         HISTORY,
         /** The WAL lacks entries that this member ID has acknowledged. It may be older, or of another history. */
         ROLLBACK,
-        /** The data is that of another member or cluster than the one that is expected at this address. */
+        /** The data is that of another member than the one that its own member list has at this address. */
         IDENTITY,
-        /** The member has run a cluster of its own, while a quorum of another history expected it. */
+        /** The member has run a cluster of its own, while a quorum of another history listed it. */
         SECOND_CLUSTER;
 
         /** Returns whether only other members can show this, so that it must be recorded for the next start. */

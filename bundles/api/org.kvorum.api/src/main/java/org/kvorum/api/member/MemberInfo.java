@@ -18,6 +18,11 @@ public record MemberInfo(long id, String name, List<String> peerUrls, List<Strin
         clientUrls = List.copyOf(clientUrls);
     }
 
+    /** Returns how many of this many voters are a quorum. */
+    public static int quorum(long voters) {
+        return (int) (voters / 2 + 1);
+    }
+
     /** Returns the name for messages: the ID in hexadecimal if the member has no name yet. */
     public String label() {
         return name.isEmpty() ? Long.toHexString(id) : name;

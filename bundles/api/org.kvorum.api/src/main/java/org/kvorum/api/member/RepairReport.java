@@ -40,8 +40,8 @@ public record RepairReport(
         return state == State.REPAIRING && !progress.error().isEmpty() ? State.BLOCKED : state;
     }
 
-    /** Returns the report of a member that is recovering, and takes no part in Raft. */
-    public static RepairReport withoutData(State state, String detail, boolean blank) {
+    /** Returns the report of a member that takes no part in Raft; see {@link Cluster#id}. */
+    public static RepairReport withoutData(State state, String detail, boolean blank, long clusterId) {
         return new RepairReport(
                 0,
                 state,
@@ -51,7 +51,7 @@ public record RepairReport(
                 Data.NONE,
                 false,
                 false,
-                Cluster.NONE,
+                Cluster.of(clusterId),
                 MaintenanceStatus.NONE,
                 StepProgress.NONE,
                 Optional.empty());

@@ -25,7 +25,7 @@ final class InspectionTest {
                 List.of(new MemberInfo(-2, "m1", List.of("p1", "p2"), List.of("c1"), true)),
                 new RepairStatus(
                         true,
-                        Map.of(-2L, RepairReport.withoutData(RepairReport.State.BACKOFF, "for 15s", true)),
+                        Map.of(-2L, RepairReport.withoutData(RepairReport.State.BACKOFF, "for 15s", true, 0)),
                         List.of("/d/quarantine/1")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
@@ -79,7 +79,8 @@ final class InspectionTest {
     @Test
     void aNewerOrIncompleteStatusOfAPeerIsUnknown() {
         for (var state : RepairReport.State.values()) {
-            var status = Inspection.forPeers(Optional.empty(), Optional.of(RepairReport.withoutData(state, "", true)));
+            var status =
+                    Inspection.forPeers(Optional.empty(), Optional.of(RepairReport.withoutData(state, "", true, 0)));
             var valid = status.encode();
             var invalid = new ArrayList<>(List.of(
                     Bytes.utf8("<html>"),

@@ -163,7 +163,7 @@ record ClusterMembers(
     }
 
     int quorum() {
-        return voters().size() / 2 + 1;
+        return MemberInfo.quorum(voters().size());
     }
 
     int working() {

@@ -17,6 +17,7 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.HashComparison;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
@@ -95,7 +96,7 @@ public final class CorruptionChecks {
             var message = hex(own.id()) + " found data inconsistency with peers: at revision " + local.hashRevision()
                     + ", its hash differs from that of " + String.join(", ", different);
             var remedy = "if only this member differs, remove it from the cluster and add it again";
-            throw membership.members().size() / 2 < different.size()
+            throw MemberInfo.quorum(membership.members().size()) <= different.size()
                     ? new StartException(Corruption.Part.STORE, message, remedy)
                     : new StartException(message + "; " + remedy);
         }
@@ -220,7 +221,7 @@ public final class CorruptionChecks {
                     .log("successfully checked hash on whole cluster");
             return true;
         }
-        int quorum = members / 2 + 1;
+        int quorum = MemberInfo.quorum(members);
         var group = hashes.among(comparable).largestGroup();
         boolean decided = group.size() >= quorum;
         var corrupt =

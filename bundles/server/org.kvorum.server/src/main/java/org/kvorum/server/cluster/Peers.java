@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
@@ -35,7 +36,7 @@ public final class Peers {
     @SuppressWarnings("NullAway.Init")
     private Transport transport;
 
-    private volatile UnaryOperator<List<Message>> filter = UnaryOperator.identity();
+    private volatile @Nullable Predicate<Message> filter;
 
     /**
      * Creates the peers without connecting to them.
@@ -156,14 +157,20 @@ public final class Peers {
 
     // ------------------------------------------------------------ messages
 
-    /** From now on, sends only the messages that the filter returns. */
-    public void filterBy(UnaryOperator<List<Message>> next) {
+    /** From now on, exchanges only the messages that pass this filter. */
+    public void filterBy(Predicate<Message> next) {
         filter = next;
+    }
+
+    /** Returns whether a message passes the filter, if there is one. */
+    public boolean passes(Message message) {
+        var now = filter;
+        return now == null || now.test(message);
     }
 
     /** Sends messages. Passes snapshots to the consumer instead, because they need the database. */
     public void send(List<Message> all, Consumer<Message.InstallSnapshot> snapshots) {
-        var messages = filter.apply(all);
+        var messages = filter == null ? all : all.stream().filter(this::passes).toList();
         int from = 0;
         for (int i = 0; i < messages.size(); i++) {
             if (messages.get(i) instanceof Message.InstallSnapshot snapshot) {
@@ -186,7 +193,7 @@ public final class Peers {
 
     /** Returns whether this member and the connected ones are a quorum of the voters. */
     boolean isQuorumReached() {
-        return voters().count() / 2 <= connectedVoters();
+        return MemberInfo.quorum(voters().count()) <= connectedVoters() + 1;
     }
 
     /**
@@ -198,7 +205,7 @@ public final class Peers {
         if (leading != memberId) {
             return transport.activeSinceNanos(leading).orElse(Long.MAX_VALUE);
         }
-        long needed = voters().count() / 2;
+        long needed = MemberInfo.quorum(voters().count()) - 1L;
         if (needed == 0) {
             return Long.MIN_VALUE / 2;
         }

@@ -41,7 +41,7 @@ public record QuorumGuard(
             return refuse("add", ErrorCode.NOT_ENOUGH_STARTED_MEMBERS);
         }
         // Count the new member as disconnected. A single member must be allowed to grow nevertheless.
-        return voters.size() == 1 || quorum(voters.size() + 1) <= connected(voters)
+        return voters.size() == 1 || MemberInfo.quorum(voters.size() + 1) <= connected(voters)
                 ? Optional.empty()
                 : refuse("add", ErrorCode.UNHEALTHY);
     }
@@ -54,7 +54,7 @@ public record QuorumGuard(
         }
         var voters = voters();
         var rest = voters.stream().filter(member -> member.id() != id).toList();
-        if (started(rest) < quorum(rest.size())) {
+        if (started(rest) < MemberInfo.quorum(rest.size())) {
             return refuse("remove", ErrorCode.NOT_ENOUGH_STARTED_MEMBERS);
         }
         // The removal of a disconnected member does not weaken the current quorum.
@@ -69,7 +69,7 @@ public record QuorumGuard(
     /** Returns the reason if no learner may be promoted now, or empty. */
     Optional<ErrorCode> againstPromotion() {
         var voters = voters();
-        return !strict || quorum(voters.size() + 1) <= started(voters) + 1
+        return !strict || MemberInfo.quorum(voters.size() + 1) <= started(voters) + 1
                 ? Optional.empty()
                 : refuse("promote", ErrorCode.NOT_ENOUGH_STARTED_MEMBERS);
     }
@@ -84,7 +84,7 @@ public record QuorumGuard(
     }
 
     private static boolean isStartedQuorumWithOneMore(List<MemberInfo> voters) {
-        return (voters.size() == 1 && started(voters) == 1) || quorum(voters.size() + 1) <= started(voters);
+        return (voters.size() == 1 && started(voters) == 1) || MemberInfo.quorum(voters.size() + 1) <= started(voters);
     }
 
     private static int started(List<MemberInfo> members) {
@@ -99,9 +99,5 @@ public record QuorumGuard(
                     return member.id() == memberId || (active.isPresent() && active.getAsLong() - since < 0);
                 })
                 .count();
-    }
-
-    private static int quorum(int members) {
-        return members / 2 + 1;
     }
 }

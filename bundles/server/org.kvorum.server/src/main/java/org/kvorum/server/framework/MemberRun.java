@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
@@ -65,6 +66,10 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private final IntConsumer exit;
     private final Disk disk;
     private final ServiceTracker<StorageEngine, StorageEngine> engines;
+
+    /** The tracker shows an engine only after its callback, in which the member may already start. */
+    private final List<StorageEngine> installed = new CopyOnWriteArrayList<>();
+
     private final MetricsRelay metrics = new MetricsRelay();
     private final MemberServiceTracker<Metrics> registries;
     private final MemberServiceTracker<Tracer> tracers;
@@ -154,6 +159,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         var engine = context.getService(reference);
         // The framework returns null if it could not create the component.
         if (engine != null) {
+            installed.add(engine);
             offer(engine);
         }
         return engine;
@@ -212,7 +218,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     }
 
     private List<StorageEngine> engines() {
-        return List.copyOf(engines.getTracked().values());
+        return List.copyOf(installed);
     }
 
     private String engineInUse() {
@@ -229,6 +235,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     @Override
     public void removedService(ServiceReference<StorageEngine> reference, StorageEngine engine) {
+        installed.remove(engine);
         if (engine.name().equals(engineInUse())) {
             if (stop() && !isEnding()) {
                 LOG.atWarn()
@@ -313,7 +320,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     }
 
     private void reportMissing() {
-        var installed = engines().stream().map(StorageEngine::name).sorted().toList();
+        var names = installed.stream().map(StorageEngine::name).sorted().toList();
         synchronized (lock) {
             var searching = search;
             if (searching != null && !searching.hasBegun()) {
@@ -323,7 +330,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             } else if (started == null && !closing && !parts.isComplete()) {
                 parts.warnOfMissing();
             } else if (started == null && !closing) {
-                EngineRecord.warnOfMissing(disk, config, installed);
+                EngineRecord.warnOfMissing(disk, config, names);
             }
         }
     }

@@ -19,6 +19,9 @@ final class Campaigns {
     /** Whether this member cannot do the work of a leader now. */
     private volatile boolean ineligible;
 
+    /** Whether a sole voter may campaign yet. */
+    private boolean begun;
+
     /** How often this member has learned of a leader. */
     private long leadersSeen;
 
@@ -31,12 +34,18 @@ final class Campaigns {
         this.campaign = campaign;
     }
 
+    /** Lets a sole voter campaign from now on. */
+    void begin() {
+        begun = true;
+        campaignIfAlone();
+    }
+
     /**
      * Campaigns if there is no leader and this member is the only voter. Has no effect while committed membership
      * changes wait to be applied.
      */
     void campaignIfAlone() {
-        if (raft.softState().leader() == 0 && raft.isSoleVoter()) {
+        if (begun && raft.softState().leader() == 0 && raft.isSoleVoter()) {
             raft.campaign();
         }
     }

@@ -107,9 +107,13 @@ public final class ConsensusLoop {
         output = receiver;
     }
 
-    /** Starts the ticks, and campaigns immediately if this member is the only voter. Any thread. */
-    public void start() {
-        execute(campaigns::campaignIfAlone);
+    /** Starts the ticks, and campaigns after the delay if this member is the only voter. Any thread. */
+    public void start(Duration soleVoterDelay) {
+        if (soleVoterDelay.isZero()) {
+            execute(campaigns::begin);
+        } else {
+            loop.schedule(soleVoterDelay, () -> handle(campaigns::begin));
+        }
         loop.schedule(tickInterval, this::tick);
     }
 
@@ -226,18 +230,19 @@ public final class ConsensusLoop {
     }
 
     /** The end of the durable log, and its durable commit index. Of the first entries, it has only fingerprints. */
-    public record Tail(long firstIndex, List<Long> fingerprints, List<Entry> entries, long commit) {
+    record Tail(long firstIndex, List<Long> fingerprints, List<Entry> entries, long commit) {
         /** Computes the checksums, which takes a few milliseconds. */
-        public LogDigest digest(long clusterId, long memberId) {
+        LogDigest digest(long clusterId, long memberId) {
             var all = new ArrayList<>(fingerprints);
             entries.forEach(entry -> all.add(LogDigest.fingerprint(entry)));
             return LogDigest.of(clusterId, memberId, commit, firstIndex, all);
         }
     }
 
-    /** Returns the last entries of the log in memory; any thread. */
-    public CompletableFuture<Tail> tail(int countMax) {
-        return CompletableFuture.supplyAsync(() -> retention.tail(countMax), loop);
+    /** Returns the digest of the log in memory; any thread. */
+    public CompletableFuture<LogDigest> digest(long clusterId, long memberId) {
+        return CompletableFuture.supplyAsync(() -> retention.tail(LogDigest.ENTRIES_MAX), loop)
+                .thenApply(tail -> tail.digest(clusterId, memberId));
     }
 
     /**

@@ -405,14 +405,8 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     @Override
     public PeerClient peers() {
-        try {
-            if (client == null) {
-                client = parts.transports().securedBy(options.config()).openClient(parts.environment());
-            }
-            return client;
-        } catch (IOException e) {
-            throw new StartException("cannot connect to other members: " + e.getMessage(), e);
-        }
+        client = client == null ? parts.openClient(options) : client;
+        return client;
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.kvorum.server.recovery;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -159,7 +160,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
         peers.connect(List.of());
         // Any task of the Raft loop may apply entries, which needs the transport.
         consensus.declineLeadership(role -> {});
-        consensus.start();
+        consensus.start(Duration.ZERO);
     }
 
     long term() {
@@ -274,9 +275,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
 
     @Override
     public CompletionStage<LogDigest> logDigest() {
-        return consensus
-                .tail(LogDigest.ENTRIES_MAX)
-                .thenApply(tail -> tail.digest(identity.clusterId(), identity.memberId()));
+        return consensus.digest(identity.clusterId(), identity.memberId());
     }
 
     @Override

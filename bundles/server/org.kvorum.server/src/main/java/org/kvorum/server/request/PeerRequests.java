@@ -121,9 +121,7 @@ public record PeerRequests(
     @Override
     public CompletionStage<LogDigest> logDigest() {
         var status = status();
-        return barrier.consensus()
-                .tail(LogDigest.ENTRIES_MAX)
-                .thenApply(tail -> tail.digest(status.clusterId(), status.memberId()));
+        return barrier.consensus().digest(status.clusterId(), status.memberId());
     }
 
     @Override

@@ -173,6 +173,16 @@ public final class ServerSettings {
     }
 
     /**
+     * Returns how long a sole voter with a new log waits before it campaigns. If its cluster runs elsewhere, the leader
+     * reaches it meanwhile, unless it has no peer port. etcd waits for a random time with about this mean.
+     */
+    public Duration newSoleVoterDelay() {
+        return get(Setting.LISTEN_PEER_URLS).isEmpty()
+                ? Duration.ZERO
+                : electionTimeout().dividedBy(2).plus(heartbeat());
+    }
+
+    /**
      * Returns how long a thread or a disk may not respond before the member counts as stalled: five election timeouts,
      * and at least five seconds.
      */

@@ -36,7 +36,6 @@ import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
-import org.kvorum.support.SmallFiles;
 import org.kvorum.text.FileFailure;
 
 /**
@@ -49,9 +48,6 @@ import org.kvorum.text.FileFailure;
 public final class Bootstrap {
     /** The file that the process locks, in the member's own directory. */
     public static final String LOCK_FILE = "lock";
-
-    /** The file for {@link MemberData#recovered}, in the same directory. */
-    static final String RECOVERED_FILE = "recovered";
 
     private final MemberParts parts;
     private final TrackingEnvironment resources;
@@ -119,11 +115,6 @@ public final class Bootstrap {
             created.file(options.format().path());
             options.format().write(disk);
         }
-    }
-
-    private void recordRecovery() throws IOException {
-        SmallFiles.replace(disk, options.ownDirectory().resolve(RECOVERED_FILE), "restored or forced\n");
-        disk.syncDirectory(options.ownDirectory());
     }
 
     private void accept() {
@@ -245,8 +236,7 @@ public final class Bootstrap {
         var place = InitialMembers.place(parts, options, recovered);
         var bootstrap = place.bootstrap();
         var membership = membership(backend);
-        // These files describe a WAL that was deleted.
-        disk.delete(options.ownDirectory().resolve(RECOVERED_FILE));
+        // It describes a WAL that was deleted.
         new FindingFile(disk, options).delete();
         created.createDirectories(options.wal().walDirectory());
         var wal = resources.track(parts.wals()
@@ -271,7 +261,6 @@ public final class Bootstrap {
                 membership,
                 place.remotes(),
                 0,
-                false,
                 false,
                 "",
                 this::accept);
@@ -315,11 +304,6 @@ public final class Bootstrap {
         // From here on, a new store may be the only one.
         changes.add(created::keep);
         changes.add(content.wal()::sync);
-        // Only a restore creates a WAL that ends with a snapshot of the first term.
-        boolean recovers = (start.term() == 1 && content.entries().isEmpty()) || options.get(Setting.FORCE_NEW_CLUSTER);
-        if (recovers) {
-            changes.add(this::recordRecovery);
-        }
         if (options.get(Setting.FORCE_NEW_CLUSTER)) {
             var own = new MemberInfo(
                     identity.memberId(),
@@ -354,7 +338,6 @@ public final class Bootstrap {
                 List.of(),
                 start.index(),
                 choice.isOfEtcd(),
-                recovers || disk.exists(options.ownDirectory().resolve(RECOVERED_FILE)),
                 older.versionInLog(),
                 this::accept);
     }

@@ -27,6 +27,17 @@ public record FindingFile(Disk disk, ServerSettings options) {
         return options.ownDirectory().resolve("finding");
     }
 
+    /** Returns the error of a member that cannot run because of the finding. */
+    public StartException refusal(Corruption found) {
+        return new StartException(
+                found.part(),
+                found.finding(),
+                "to keep the data of the other members, attach the right volume, or replace this member with 'member"
+                        + " remove' and 'member add'. Delete " + path()
+                        + " only if this member has the right data, and the others have been stopped or have the same"
+                        + " history again");
+    }
+
     /**
      * Returns the finding.
      *

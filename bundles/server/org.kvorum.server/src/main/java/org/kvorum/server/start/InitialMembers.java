@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.start;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -63,8 +62,7 @@ public final class InitialMembers {
      * @param recovered what the recovery has found out; {@code null} to bootstrap without a check
      * @throws StartException if this member must not start
      */
-    static Result place(MemberParts parts, ServerSettings options, @Nullable RecoveryOutcome recovered)
-            throws IOException {
+    static Result place(MemberParts parts, ServerSettings options, @Nullable RecoveryOutcome recovered) {
         if (recovered instanceof RecoveryOutcome.Join join) {
             checkVersions(parts, options, join);
             return new Result(join.memberId(), join.clusterId(), BootstrapEntries.NONE, join.members());
@@ -94,9 +92,8 @@ public final class InitialMembers {
     }
 
     /** Refuses a join if the cluster runs a newer version, or if a member that responds is too old. */
-    private static void checkVersions(MemberParts parts, ServerSettings options, RecoveryOutcome.Join join)
-            throws IOException {
-        try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
+    private static void checkVersions(MemberParts parts, ServerSettings options, RecoveryOutcome.Join join) {
+        try (var client = parts.openClient(options)) {
             var pending = new LinkedHashMap<String, CompletableFuture<PeerVersions>>();
             join.members().stream()
                     .filter(member -> member.id() != join.memberId())

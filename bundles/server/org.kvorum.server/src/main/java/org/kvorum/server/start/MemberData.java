@@ -29,7 +29,6 @@ import org.kvorum.server.state.StateFiles;
  * @param remotes the members of an existing cluster that this member joins; otherwise empty
  * @param snapshotIndex the index of the last snapshot
  * @param ofEtcd whether an etcd has bootstrapped the data directory
- * @param recovered whether an operator has begun this history, with a restore or {@code --force-new-cluster}
  * @param versionInLog the highest cluster version that an applied entry after that snapshot has set, if it is above the
  *     current one; otherwise empty
  * @param accept makes the changes that the start needs. Run it after the last check that may reject the start, and
@@ -48,9 +47,13 @@ public record MemberData(
         List<MemberInfo> remotes,
         long snapshotIndex,
         boolean ofEtcd,
-        boolean recovered,
         String versionInLog,
         Runnable accept) {
+    /** Returns whether the log has no entry of a leader: a bootstrap and a restore write the first term. */
+    public boolean hasNewLog() {
+        return log.term(log.lastIndex()) <= 1;
+    }
+
     /**
      * Passes the entries of the log up to an index to the consumer, including the evicted ones. Blocks; call it after
      * {@link #accept}, and before Raft runs.

@@ -23,6 +23,7 @@ import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
+import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.api.wal.WalFactory;
@@ -32,6 +33,7 @@ import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.support.HintFiles;
+import org.kvorum.text.FileFailure;
 
 /**
  * The parts that a member is assembled from.
@@ -111,6 +113,32 @@ public record MemberParts(
             return transports.securedBy(options.config()).listen(options.get(Setting.LISTEN_PEER_URLS), environment);
         } catch (IOException e) {
             throw new StartException("cannot listen on --listen-peer-urls: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Opens a client for the peer ports of other members.
+     *
+     * @throws StartException if that fails
+     */
+    public PeerClient openClient(ServerSettings options) {
+        try {
+            return transports.securedBy(options.config()).openClient(environment);
+        } catch (IOException e) {
+            throw new StartException("cannot connect to other members: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns whether the member has a WAL. Blocks.
+     *
+     * @throws StartException if its directory cannot be read
+     */
+    public boolean hasLog(ServerSettings options) {
+        try {
+            return wals.exists(environment.disk(), options.wal());
+        } catch (IOException e) {
+            throw new StartException("cannot read " + options.wal().walDirectory() + ": " + FileFailure.reason(e), e);
         }
     }
 

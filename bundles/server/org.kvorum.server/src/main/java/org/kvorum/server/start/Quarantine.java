@@ -42,7 +42,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
 
     /** The files of the member's own directory that do not belong to a store. */
     private static final Set<String> NOT_OF_THE_STORE =
-            Set.of(Bootstrap.RECOVERED_FILE, Bootstrap.LOCK_FILE, "engine", TimesFile.NAME, DataFormat.NAME);
+            Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME, DataFormat.NAME);
 
     /**
      * What stays there in any case: the state of the repair, settings that were changed at run time, the socket of the

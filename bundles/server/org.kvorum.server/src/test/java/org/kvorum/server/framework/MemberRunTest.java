@@ -16,9 +16,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.RealParts;
 import org.kvorum.settings.MemberSettings;
@@ -49,7 +47,6 @@ final class MemberRunTest {
             settings = cluster.config("m", "new");
         }
         framework.add(Discovery.class, mode, Map.of(Discovery.MODE, "static"));
-        framework.add(MemberExtensionFactory.class, new AutoRepairFactory(), Map.of());
     }
 
     private MemberRun begin() {

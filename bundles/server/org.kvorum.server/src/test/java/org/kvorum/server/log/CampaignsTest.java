@@ -42,7 +42,7 @@ final class CampaignsTest {
             var raft = new Raft(RaftConfig.of(id, new Random(id)), log);
             var member = ConsensusLoops.of(id, loop, raft, log, Duration.ofMillis(100), FailPoints.NONE);
             member.attach(new Output(member, loop, Duration.ofMillis(id == 2 ? 10 : 1), members));
-            member.start();
+            member.start(Duration.ZERO);
             member.campaignSoon();
             members.add(member);
         }

@@ -42,7 +42,7 @@ final class ConsensusLoopTest implements ConsensusOutput {
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         loop = ConsensusLoops.of(1, new InlineEventLoop(), raft, log, Duration.ofMillis(100), FailPoints.NONE);
         loop.attach(this);
-        loop.start();
+        loop.start(Duration.ZERO);
         for (int i = 0; i < MANY; i++) {
             loop.proposeAsLeader(loop.view().term(), Bytes.utf8("entry"));
         }

@@ -43,7 +43,7 @@ final class StuckDiskTest implements ConsensusOutput {
                 TICK,
                 FailPoints.NONE);
         loop.attach(this);
-        loop.start();
+        loop.start(Duration.ZERO);
         return loop;
     }
 

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.cluster;
+package org.kvorum.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
-import org.kvorum.server.cluster.PeerHistory.State;
+import org.kvorum.repair.PeerHistory.State;
 
 /** Member 1 compares with member 2. Each letter is a committed entry, and each dot a compacted one. */
 final class PeerHistoryTest {
@@ -37,15 +36,10 @@ final class PeerHistoryTest {
         var history = PeerHistory.UNCHECKED;
         for (var pair : comparisons.split(" ", -1)) {
             var logs = pair.split("/", -1);
-            history = history.after(log(1, logs[0]), log(2, logs[1]), 0);
+            history = history.after(log(1, logs[0]), log(2, logs[1]));
         }
         assertThat(history.state()).isEqualTo(state);
         assertThat(history.behind()).isEqualTo(behind);
-    }
-
-    @Test
-    void peerWithAQuorumMustHaveAllCommittedEntries() {
-        assertThat(PeerHistory.UNCHECKED.after(log(1, "..cd"), log(2, "ab"), 4)).isEqualTo(PeerHistory.DIVERGED);
     }
 
     /**
@@ -55,7 +49,6 @@ final class PeerHistoryTest {
     @CsvSource(delimiter = '|', textBlock = """
             UNCHECKED | [false, false, false, false]
             ACCEPTED  | [true, true, true, true]
-            UNVERIFIED | [true, true, true, true]
             BEHIND    | [false, true, true, true]
             UNKNOWN   | [false, true, false, true]
             DIVERGED  | [false, false, false, false]

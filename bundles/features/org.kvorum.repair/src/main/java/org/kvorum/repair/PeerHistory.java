@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.cluster;
+package org.kvorum.repair;
 
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.raft.Message;
@@ -14,17 +14,13 @@ import org.kvorum.raft.Message;
  */
 record PeerHistory(State state, long behind, long committed) {
     static final PeerHistory UNCHECKED = new PeerHistory(State.UNCHECKED, 0, 0);
-    static final PeerHistory UNVERIFIED = new PeerHistory(State.UNVERIFIED, 0, 0);
     static final PeerHistory ACCEPTED = new PeerHistory(State.ACCEPTED, 0, 0);
     static final PeerHistory DIVERGED = new PeerHistory(State.DIVERGED, 0, 0);
 
     enum State {
         /** No message passes. */
         UNCHECKED,
-        /** The peer is connected, but unreachable at its URL. All messages pass until a comparison succeeds. */
-        UNVERIFIED,
-
-        /** The logs match, or the peer has no digest, like etcd. All messages pass. */
+        /** The logs match, or they cannot be compared, as with etcd. All messages pass. */
         ACCEPTED,
         /** One log is a prefix of the other. Its member must not lead: it may have been rolled back. */
         BEHIND,
@@ -37,16 +33,12 @@ record PeerHistory(State state, long behind, long committed) {
         DIVERGED
     }
 
-    /**
-     * Returns the state after a comparison.
-     *
-     * @param required an index that the peer must have in the same history; 0 for none
-     */
-    PeerHistory after(LogDigest mine, LogDigest theirs, long required) {
+    /** Returns the state after a comparison. */
+    PeerHistory after(LogDigest mine, LogDigest theirs) {
         if (theirs.equals(LogDigest.NONE)) {
             return ACCEPTED;
         }
-        if (mine.hasDivergedFrom(theirs) || theirs.lastIndex() < required) {
+        if (mine.hasDivergedFrom(theirs)) {
             return DIVERGED;
         }
         var shorter = mine.lastIndex() < theirs.lastIndex() ? mine : theirs;
@@ -59,11 +51,6 @@ record PeerHistory(State state, long behind, long committed) {
         return shorter.lastIndex() < target ? new PeerHistory(State.BEHIND, shorter.memberId(), target) : ACCEPTED;
     }
 
-    /** Returns whether the comparison has found one history. */
-    boolean matches() {
-        return state == State.ACCEPTED || state == State.BEHIND;
-    }
-
     /**
      * Returns whether a message between both members may pass, in either direction.
      *
@@ -71,7 +58,7 @@ record PeerHistory(State state, long behind, long committed) {
      */
     boolean passes(Message message, boolean leaderless) {
         return switch (state) {
-            case ACCEPTED, UNVERIFIED -> true;
+            case ACCEPTED -> true;
             case BEHIND -> !leadsFromBehind(message);
             case UNKNOWN -> message instanceof Message.VoteRequest ? leaderless : !leadsFromBehind(message);
             case UNCHECKED, DIVERGED -> false;

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.bytes.Bytes;
+
+/** One case for each rule of the startup that etcd lacks. The cluster has grown from m1, which lists only itself. */
+final class StartupSimTest {
+    private static final Path FINDING = Path.of("/data/member/kvorum/finding");
+    private static final Duration LONG = Duration.ofSeconds(15);
+
+    @SuppressWarnings("NullAway.Init")
+    private ScriptedCluster cluster;
+
+    private final List<Machine> machines = new ArrayList<>();
+
+    @Test
+    void emptiedSoleMemberNeverLeadsBesideARunningLeader() {
+        var m1 = grow(false);
+
+        restart(m1, Map.of());
+        cluster.await(() -> {
+            cluster.members();
+            assertThat(m1.process().filter(KvorumMember::isLeader)).isEmpty();
+            return !m1.isRunning();
+        });
+
+        assertThat(cluster.leader().keys().count()).isEqualTo(1);
+    }
+
+    @Test
+    void memberThatHasLostEntriesStartsAgainOnlyWithoutItsFinding() {
+        var m1 = grow(false);
+        restart(m1, Map.of());
+        run(LONG);
+        machines.forEach(cluster::kill);
+        m1.setCorrupt(false);
+
+        assertThat(m1.start()).get().asString().contains("Delete " + FINDING + " only if");
+
+        var files = m1.files();
+        files.remove(FINDING);
+        restart(m1, files);
+        assertThat(cluster.leader().keys().count()).isZero();
+    }
+
+    /** With the vote of m1, the outdated m2 would overwrite the key on m3. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300, 600, 900, 1200, 1500, 1800})
+    void emptiedSoleMemberElectsNoOutdatedPeer(int millis) {
+        var m1 = grow(false);
+        lead(machines.get(2));
+        cluster.kill(machines.get(1));
+        put("second");
+        machines.forEach(cluster::kill);
+
+        assertThat(machines.get(1).start()).isEmpty();
+        run(Duration.ofMillis(3000 + millis));
+        restart(m1, Map.of());
+        run(LONG);
+        cluster.kill(m1);
+        assertThat(machines.get(2).start()).isEmpty();
+
+        put("third");
+        assertThat(cluster.leader().keys().count()).isEqualTo(3);
+    }
+
+    @Test
+    void repairStopsASoleMemberOnceAQuorumListsIt() {
+        var m1 = grow(true);
+        machines.forEach(cluster::kill);
+        restart(m1, Map.of());
+        put("lost");
+        assertThat(machines.get(1).start()).isEmpty();
+        run(LONG);
+        assertThat(m1.process()).as("a minority stops no member").isPresent();
+
+        assertThat(machines.get(2).start()).isEmpty();
+        run(LONG);
+
+        assertThat(m1.process()).isEmpty();
+        assertThat(cluster.leader().diagnostics().repairs().reports().values())
+                .anySatisfy(report -> assertThat(report.detail())
+                        .contains("runs a cluster alone", "This member has log index", "m2, m3 run cluster")
+                        .contains("--force-new-cluster", "repair approve m1"));
+    }
+
+    @Test
+    void repairDoesNotStopAClusterWithAnotherToken() {
+        var m1 = grow(true);
+        machines.forEach(cluster::kill);
+        m1.setOwnFlags("--initial-cluster-token=other");
+        restart(m1, Map.of());
+        put("kept");
+
+        machines.subList(1, 3).forEach(machine -> assertThat(machine.start()).isEmpty());
+        run(LONG);
+
+        assertThat(m1.process()).isPresent();
+    }
+
+    /** m3 reaches no URL of the others, as if they had moved. Their messages still arrive. */
+    @Test
+    void repairAcceptsAPeerWhoseLogItCannotRead() {
+        grow(true);
+        var m3 = machines.get(2);
+        cluster.kill(m3);
+        put("second");
+        machines.subList(0, 2).forEach(other -> cluster.network().cut(m3.name(), other.name()));
+
+        assertThat(m3.start()).isEmpty();
+        run(LONG.multipliedBy(4));
+
+        assertThat(m3.process().orElseThrow().leader()).isNotZero();
+    }
+
+    /** Returns m1. m2 is the leader, and there is one key. */
+    private Machine grow(boolean autoRepair) {
+        var scenario = Mixture.faults()
+                .and(Scenario.MEMBERS, 1)
+                .and(Scenario.AUTO_REPAIR, autoRepair)
+                .and(Scenario.DURABLE_ENGINE, true)
+                .and(Scenario.PRE_VOTE, true)
+                .and(Scenario.QUOTA_BYTES, 0)
+                .and(Scenario.LATENCY, Duration.ofMillis(2))
+                .and(Scenario.SYNC_TIME, Duration.ofMillis(2))
+                .of(1);
+        cluster = new ScriptedCluster(scenario, Sabotage.NONE, "--replace-if-empty=false");
+        for (int i = 0; i < 2; i++) {
+            var added = cluster.addLearner();
+            assertThat(added.start()).isEmpty();
+            run(LONG);
+            assertThat(cluster.succeeds(cluster.leader().cluster().promoteMember(added.lastId(), Caller.process())))
+                    .isTrue();
+            run(LONG);
+        }
+        machines.addAll(cluster.machines());
+        lead(machines.get(1));
+        put("first");
+        machines.get(0).setCorrupt(true);
+        return machines.get(0);
+    }
+
+    private void lead(Machine machine) {
+        assertThat(cluster.succeeds(cluster.leader().maintenance().moveLeader(machine.lastId(), Caller.process())))
+                .isTrue();
+        run(Duration.ofSeconds(1));
+    }
+
+    private void put(String key) {
+        assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), key, 1)))
+                .isTrue();
+        run(Duration.ofSeconds(1));
+    }
+
+    private void restart(Machine machine, Map<Path, Bytes> files) {
+        cluster.kill(machine);
+        machine.setFiles(files);
+        assertThat(machine.start()).isEmpty();
+    }
+
+    private void run(Duration duration) {
+        for (long millis = 0; millis < duration.toMillis(); millis += 100) {
+            cluster.runFor(Duration.ofMillis(100));
+            cluster.members();
+        }
+    }
+}
