@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.repair</artifactId>
 
   <name>org.kvorum.repair</name>
-  <description>Startup checks and self-repair of members</description>
+  <description>Self-repair of members</description>
 
   <dependencies>
     <dependency>

@@ -90,7 +90,7 @@ final class OperatorSimTest {
         restart(m1, Objects.requireNonNull(volumes.get(m1)));
         run(LONG);
 
-        assertBlocked(m1, "may hold the only copy");
+        assertIgnored(m1);
         assertNothingQuarantined();
     }
 
@@ -136,10 +136,10 @@ final class OperatorSimTest {
         assertThat(m3.member().orElseThrow().memberId()).isEqualTo(id);
     }
 
-    /** If its peers have been replaced too, none of them tells the member that it was removed. */
+    /** If its peers have been replaced too, none of them tells the member that it was removed, as in etcd. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void volumeThatReturnsAfterReplacementsNeedsAnApproval(int replacements) {
+    void volumeThatReturnsAfterReplacementsIsKept(int replacements) {
         write("key", 5);
         run(Duration.ofSeconds(1));
         var volume = stop(m3);
@@ -152,9 +152,14 @@ final class OperatorSimTest {
         restart(m3, volume);
         run(LONG);
         assertNothingQuarantined();
-        assertThat(request().data().keys()).isEqualTo(5);
-
-        approve(m3);
+        if (replacements == 1) {
+            assertThat(request().data().keys()).isEqualTo(5);
+            approve(m3);
+        } else {
+            assertIgnored(m3);
+            restart(m3, Map.of());
+            run(LONG);
+        }
         assertThat(count(m3.member().orElseThrow(), "key")).isEqualTo(5);
     }
 
@@ -308,7 +313,7 @@ final class OperatorSimTest {
         assertThat(m1.files().values().stream()
                         .anyMatch(file -> file.toStringUtf8().contains("wrong29")))
                 .isFalse();
-        assertThat(m1.process()).isEmpty();
+        assertIgnored(m1);
         assertNothingQuarantined();
     }
 
@@ -360,7 +365,7 @@ final class OperatorSimTest {
         run(LONG);
         restart(m1, stop(m1));
         run(LONG);
-        assertBlocked(m1, "may hold the only copy");
+        assertIgnored(m1);
         assertNothingQuarantined();
 
         stop(m2);
@@ -556,6 +561,12 @@ final class OperatorSimTest {
         var report = cluster.leader().diagnostics().repairs().reports().get(machine.lastId());
         assertThat(report).extracting(RepairReport::state).isEqualTo(RepairReport.State.BLOCKED);
         assertThat(report).extracting(RepairReport::detail).asString().contains(reason);
+    }
+
+    /** The member keeps running on its data, but only the others have a leader. */
+    private void assertIgnored(Machine machine) {
+        assertThat(machine.process().orElseThrow().leader()).isZero();
+        write("available", 1);
     }
 
     private void assertNothingQuarantined() {

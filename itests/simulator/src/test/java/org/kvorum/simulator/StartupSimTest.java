@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
@@ -53,27 +51,6 @@ final class StartupSimTest {
         files.remove(FINDING);
         restart(m1, files);
         assertThat(cluster.leader().keys().count()).isZero();
-    }
-
-    /** With the vote of m1, the outdated m2 would overwrite the key on m3. */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 300, 600, 900, 1200, 1500, 1800})
-    void emptiedSoleMemberElectsNoOutdatedPeer(int millis) {
-        var m1 = grow(false);
-        lead(machines.get(2));
-        cluster.kill(machines.get(1));
-        put("second");
-        machines.forEach(cluster::kill);
-
-        assertThat(machines.get(1).start()).isEmpty();
-        run(Duration.ofMillis(3000 + millis));
-        restart(m1, Map.of());
-        run(LONG);
-        cluster.kill(m1);
-        assertThat(machines.get(2).start()).isEmpty();
-
-        put("third");
-        assertThat(cluster.leader().keys().count()).isEqualTo(3);
     }
 
     @Test

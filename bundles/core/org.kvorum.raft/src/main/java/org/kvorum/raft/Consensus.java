@@ -94,9 +94,7 @@ final class Consensus {
     private boolean acceptLaterTerm(Message message) {
         if (message instanceof Message.VoteRequest request) {
             boolean hearsLeader = config.elections().checkQuorum() && leader != 0 && timers.isWithinElectionTimeout();
-            // Own rule: a new sole voter is about to elect itself. If others know its ID, it has lost its log.
-            boolean isNew = log.lastTerm() == 1 && tracker.quorum().isOnlyVoter(id());
-            if ((hearsLeader && !request.transfer()) || isNew) {
+            if (hearsLeader && !request.transfer()) {
                 // Ignore it: a member that was disconnected must not depose a working leader.
                 return false;
             }

@@ -71,8 +71,8 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public void start(SupervisedMember member) {
-        identity = new IdentityCheck(context, member, parts.part(MembershipFactory.class));
-        // A new log has no history that could be merged.
+        identity = new IdentityCheck(context, member);
+        // A new log has no entry to compare. Raft alone shows whether the member has lost entries.
         guard = member.hasNewLog() ? null : new HistoryGuard(context, member);
         supervise(member);
     }

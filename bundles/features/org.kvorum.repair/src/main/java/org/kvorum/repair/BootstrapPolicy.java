@@ -150,10 +150,7 @@ final class BootstrapPolicy {
         }
         var silent = new TreeSet<String>();
         others.stream()
-                // A member that is joining has no member list yet.
-                .filter(member -> facts.peerAt(member.peerUrls())
-                        .filter(peer -> peer.list() == null || !peer.members().isEmpty())
-                        .isEmpty())
+                .filter(member -> facts.peerAt(member.peerUrls()).isEmpty())
                 .forEach(member -> silent.add(member.name() + " (" + String.join(",", member.peerUrls()) + ")"));
         facts.calls().stream()
                 .filter(call -> facts.peerAt(call.urls()).isEmpty())

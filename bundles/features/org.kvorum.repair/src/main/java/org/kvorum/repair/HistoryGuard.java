@@ -37,11 +37,11 @@ final class HistoryGuard {
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The election timeouts that the members of one history get to elect a leader without the others. */
+    /**
+     * The election timeouts that the members of one history get to elect a leader without the others, and that a peer
+     * which reaches this member may be unreachable itself.
+     */
     private static final int ELECTIONS = 4;
-
-    /** After this many failures, a peer that reaches this member but is unreachable itself is accepted. */
-    private static final int FAILURES_MAX = 3;
 
     private final RepairContext context;
     private final SupervisedMember supervised;
@@ -93,8 +93,7 @@ final class HistoryGuard {
     private void tick() {
         long now = context.nanos();
         leaderNanos = supervised.member().leader() != 0 ? now : leaderNanos;
-        leaderless = ELECTIONS * context.settings().get(Setting.ELECTION_TIMEOUT)
-                < Duration.ofNanos(now - leaderNanos).toMillis();
+        leaderless = isLongAgo(leaderNanos);
         supervised.membership().members().stream()
                 .map(MemberInfo::id)
                 .filter(id -> id != memberId)
@@ -107,6 +106,11 @@ final class HistoryGuard {
         loop.schedule(INTERVAL, this::tick);
     }
 
+    private boolean isLongAgo(long nanos) {
+        return ELECTIONS * context.settings().get(Setting.ELECTION_TIMEOUT)
+                < Duration.ofNanos(context.nanos() - nanos).toMillis();
+    }
+
     /** Queries one peer, with one request at a time. Its methods run on the loop. */
     private final class Comparison {
         private final long id;
@@ -115,6 +119,7 @@ final class HistoryGuard {
         private boolean requested;
         private boolean busy;
         private int failures;
+        private long firstFailureNanos;
 
         /** Whether a message of the peer was dropped since the last query began. */
         private boolean heard;
@@ -190,7 +195,9 @@ final class HistoryGuard {
         private void failed(Throwable failure) {
             boolean unreachable = failure instanceof PeerUnavailableException peer
                     && peer.kind() != PeerUnavailableException.Kind.UNKNOWN;
-            if (FAILURES_MAX <= ++failures && !is(State.DIVERGED) && (unreachable || failures == FAILURES_MAX)) {
+            firstFailureNanos = failures++ == 0 ? context.nanos() : firstFailureNanos;
+            if (isLongAgo(firstFailureNanos) && !is(State.DIVERGED)) {
+                failures = 0;
                 history = unreachable ? PeerHistory.ACCEPTED : history;
                 LOG.atWarn()
                         .addKeyValue("remote-peer-id", Long.toHexString(id))

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kvorum.api.cluster.InitialCluster;
-import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
@@ -26,16 +25,14 @@ final class IdentityCheck {
 
     private final RepairContext context;
     private final SupervisedMember supervised;
-    private final MembershipFactory memberships;
 
     /** The URLs of the unknown members that are being queried. */
     private final Set<List<String>> callers = ConcurrentHashMap.newKeySet();
 
     /** Throws {@link RestartException} before a second process takes part in Raft under the ID of another member. */
-    IdentityCheck(RepairContext context, SupervisedMember supervised, MembershipFactory memberships) {
+    IdentityCheck(RepairContext context, SupervisedMember supervised) {
         this.context = context;
         this.supervised = supervised;
-        this.memberships = memberships;
         IdentityPolicy.otherOwner(
                         members(),
                         supervised.member().memberId(),
@@ -74,15 +71,13 @@ final class IdentityCheck {
 
     private boolean isRealCluster(PeerObservation peer) {
         long clusterId = supervised.member().clusterId();
-        var token = context.settings().get(Setting.INITIAL_CLUSTER_TOKEN);
         return members().size() == 1
                 && (peer.clusterId() != clusterId || !peer.members().stream().allMatch(each -> knows(each.id())))
                 && IdentityPolicy.isListedBy(
                         peer,
                         new InitialCluster(clusterId, members()),
                         context.settings().get(Setting.NAME),
-                        urls(),
-                        each -> memberships.initial("m=" + String.join(",m=", each), token));
+                        urls());
     }
 
     private void yieldTo(PeerObservation peer) {

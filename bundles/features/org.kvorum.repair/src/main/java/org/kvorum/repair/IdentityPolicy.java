@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,18 +42,12 @@ final class IdentityPolicy {
 
     /**
      * Returns whether a peer of another history shows that a sole member was bootstrapped or restored by mistake: it
-     * has a quorum, lists this member as started, and has the same token. With another token, or beside a minority of
-     * the old members, the cluster may have been rebuilt on purpose.
+     * has a quorum, lists this member as started, and was bootstrapped with the same flags. With another token, or
+     * beside a minority of the old members, the cluster may have been rebuilt on purpose.
      *
      * @param running the cluster of this member
-     * @param alone returns the cluster that a single member with these peer URLs and the own token would bootstrap
      */
-    static boolean isListedBy(
-            PeerObservation peer,
-            InitialCluster running,
-            String name,
-            List<String> urls,
-            Function<List<String>, InitialCluster> alone) {
+    static boolean isListedBy(PeerObservation peer, InitialCluster running, String name, List<String> urls) {
         boolean listed = Stream.concat(
                         peer.members().stream(),
                         Stream.ofNullable(peer.report())
@@ -62,15 +55,7 @@ final class IdentityPolicy {
                 .filter(member ->
                         PeerObservation.hasStarted(member) && member.name().equals(name))
                 .anyMatch(member -> !Collections.disjoint(member.peerUrls(), urls));
-        // After an upgrade by kubeadm, the flags of every member list only that member.
-        return peer.current()
-                && listed
-                && (running.describes(peer.clusterId())
-                        || peer.members().stream().anyMatch(member -> {
-                            var first = alone.apply(member.peerUrls());
-                            return first.describes(peer.clusterId())
-                                    || first.members().get(0).id() == member.id();
-                        }));
+        return peer.current() && listed && running.describes(peer.clusterId());
     }
 
     /**

@@ -59,7 +59,6 @@ final class BootstrapPolicyTest {
     @CsvSource(delimiter = '|', textBlock = """
             false | etcd     | blank    | Convince[term=1, clusterId=77]
             false | silent   | silent   | waiting for m2
-            false | blank    | joining  | waiting for m3
             false | blank    | corrupt  | left to the repair
             false | knows m1 | silent   | left to the repair
             true  | added m1 | silent   | AsConfigured
@@ -72,21 +71,18 @@ final class BootstrapPolicyTest {
                 .contains(expected);
     }
 
-    /** m1 runs alone as cluster 77. Its token gives the IDs of the other cluster, or does not. */
+    /** m1 runs alone as cluster 77. The upper half of an ID comes from the flags. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            knows m1 | true  | 77          | false | true
-            knows m1 | true  | 78          | false | true
-            added m1 | true  | 77          | false | false
-            knows m4 | true  | 77          | true  | false
-            knows m1 | true  | 0x100000000 | true  | true
-            knows m1 | true  | 0x100000000 | false | false
-            added m1 | true  | 0x100000000 | true  | false
-            knows m1 | false | 77          | true  | false
-            etcd     | true  | 77          | true  | false
+            knows m1 | true  | 77          | true
+            knows m1 | true  | 78          | true
+            added m1 | true  | 77          | false
+            knows m4 | true  | 77          | false
+            knows m1 | true  | 0x100000000 | false
+            knows m1 | false | 77          | false
+            etcd     | true  | 77          | false
             """)
-    void onlyAQuorumWithTheSameTokenRefutesABootstrap(
-            String kind, boolean quorum, long clusterId, boolean sameToken, boolean refuted) {
+    void onlyAQuorumWithTheSameTokenRefutesABootstrap(String kind, boolean quorum, long clusterId, boolean refuted) {
         var urls = initialMember(2).peerUrls();
         var list = new PeerClient.MemberList(
                 clusterId, peer(urls, kind).orElseThrow().members());
@@ -95,8 +91,7 @@ final class BootstrapPolicyTest {
                         new PeerObservation(urls, null, list, quorum),
                         new InitialCluster(77, List.of(own)),
                         own.name(),
-                        own.peerUrls(),
-                        any -> new InitialCluster(-1, List.of(initialMember(sameToken ? 2 : 9)))))
+                        own.peerUrls()))
                 .isEqualTo(refuted);
     }
 
@@ -178,8 +173,6 @@ final class BootstrapPolicyTest {
             case "etcd" -> Optional.of(new PeerObservation(urls, null, list, false));
             case "knows m1" -> listing(urls, "m1", List.of("http://m1:2379"));
             case "knows m4" -> listing(urls, "m4", List.of("http://m1:2379"));
-            case "joining" ->
-                Optional.of(new PeerObservation(urls, null, new PeerClient.MemberList(77, List.of()), false));
             case "added m1" -> listing(urls, "", List.of());
             default -> Optional.empty();
         };

@@ -66,7 +66,7 @@ final class MaintenanceRows {
                 new RepairReport.Data(100, 1, true, 0),
                 false,
                 false,
-                RepairReport.Cluster.NONE,
+                RepairReport.Cluster.of(0),
                 maintenance,
                 StepProgress.NONE,
                 Optional.empty());

@@ -186,7 +186,7 @@ final class RecoveryPolicyTest {
                 RepairReport.Data.NONE,
                 false,
                 false,
-                RepairReport.Cluster.NONE,
+                RepairReport.Cluster.of(0),
                 MaintenanceStatus.NONE,
                 StepProgress.NONE,
                 Optional.empty());

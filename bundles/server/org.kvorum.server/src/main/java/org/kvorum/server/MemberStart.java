@@ -138,7 +138,7 @@ public final class MemberStart implements StartedMember {
         return this;
     }
 
-    /** Reads the data directory; {@code how} applies only if it has no WAL. */
+    /** Takes the next step from the state {@code Reading}. A WAL overrides the identity in {@code how}. */
     private void start(RecoveryOutcome how) {
         requireKnownFormat();
         var options = new ServerSettings(config);

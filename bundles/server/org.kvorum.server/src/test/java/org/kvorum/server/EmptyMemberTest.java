@@ -39,8 +39,8 @@ final class EmptyMemberTest {
         NOT_STARTED(CheckResult.Kind.NO),
         PROXY_THAT_CLOSES(CheckResult.Kind.NO),
         PROXY_WITHOUT_MEMBER(CheckResult.Kind.NO),
+        NO_MEMBERS_YET(CheckResult.Kind.NO),
         STARTING(CheckResult.Kind.UNKNOWN),
-        NO_MEMBERS_YET(CheckResult.Kind.UNKNOWN),
         MALFORMED(CheckResult.Kind.UNKNOWN);
 
         private final CheckResult.Kind result;

@@ -62,7 +62,11 @@ public final class KvorumServer implements AutoCloseable {
         var factory = parts.part(MemberFactory.class);
         this.loop = parts.part(Environment.class)
                 .newEventLoop("kvorum-embed", failure -> LOG.error("embedded server failed", failure));
-        this.started = start(factory);
+        // The member may fail at once, and restart on the loop.
+        synchronized (lock) {
+            this.started = start(factory);
+            serveWhenReady();
+        }
     }
 
     private StartedMember start(MemberFactory factory) {
@@ -116,9 +120,7 @@ public final class KvorumServer implements AutoCloseable {
         try {
             Libraries.check();
             var parts = new ServiceLoaderParts();
-            var server = new KvorumServer(Settings.completed(config), parts);
-            server.serveWhenReady();
-            return server.unlessRefused();
+            return new KvorumServer(Settings.completed(config), parts).unlessRefused();
         } catch (PartMissingException | LinkageError e) {
             throw KvorumServerException.of(e);
         }

@@ -95,9 +95,6 @@ public record RepairReport(
             Map<Long, Replacement> replacements,
             Set<Long> forcedOut,
             Set<Long> approved) {
-        /** The view of a member that is recovering. */
-        public static final Cluster NONE = of(0);
-
         public Cluster {
             pendingReplacements = List.copyOf(pendingReplacements);
             replacements = Map.copyOf(replacements);

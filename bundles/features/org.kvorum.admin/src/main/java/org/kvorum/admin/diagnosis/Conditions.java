@@ -129,7 +129,7 @@ record Conditions(ClusterObservations facts, List<Observation> observations, Clu
                 .mapToInt(seen -> seen.members().size())
                 .max()
                 .orElse(0);
-        return hashes.among(hashes.differentFrom(id)).largestGroup().size() > size / 2;
+        return hashes.among(hashes.differentFrom(id)).largestGroup().size() >= MemberInfo.quorum(size);
     }
 
     private static Reason answering(Observation seen) {

@@ -61,7 +61,7 @@ public record QuorumGuard(
         if (id != memberId && activeSinceNanos.apply(id).isEmpty()) {
             return Optional.empty();
         }
-        return connected(voters) - 1 < 1 + (voters.size() - 1) / 2
+        return connected(voters) - 1 < MemberInfo.quorum(voters.size() - 1L)
                 ? refuse("remove", ErrorCode.UNHEALTHY)
                 : Optional.empty();
     }

@@ -162,8 +162,9 @@ public final class EmptyMember implements RecoveringPeerHandler, AutoCloseable {
                     || (failure.kind() == Kind.UNREACHABLE && !failedBefore.contains(response.member()));
         }
         // A peer with --auto-repair may wait with data, or for a restore.
-        boolean isEmpty = peer.list() == null && (peer.isBlank() || peer.reports(RepairReport.State.BOOTSTRAP));
-        return peer.members().isEmpty() && (joins || !isEmpty);
+        return joins
+                ? peer.members().isEmpty()
+                : !peer.isBlank() && peer.list() == null && !peer.reports(RepairReport.State.BOOTSTRAP);
     }
 
     private static void requireUnused(long id, List<PeerObservation> peers) {

@@ -147,6 +147,7 @@ class AutoRepairTest {
         Files.move(volume, member.unit().dataDirectory());
         member.spawn();
         assertThat(approve(member)).containsPattern("keys +[1-9]\\d* +[1-9]");
+        assertThat(member.hasLogged("is not installed")).isFalse();
 
         cluster.awaitReplaced(member, id);
         assertWhole();
@@ -185,8 +186,8 @@ class AutoRepairTest {
             var leader = other.awaitLeader();
             var first = other.anyBut(leader);
             attach(List.of(first), "snapshot", "original");
-            first.awaitLine("repair approve", TIMEOUT);
-            assertThat(leader.kvorumctl("", "doctor")).contains("blocked").doesNotContain("empty data");
+            first.awaitLine("another history", TIMEOUT);
+            assertThat(leader.kvorumctl("", "doctor")).contains(first.name()).doesNotContain("empty data");
             var second = other.anyBut(leader, first);
             attach(List.of(second), "snapshot", "original");
             second.awaitLine("another history", TIMEOUT);
