@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -19,10 +21,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.Envelope;
 import org.kvorum.command.PutRequest;
+import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.DiskStep;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
@@ -43,8 +48,17 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     private final List<Node> nodes = new ArrayList<>();
     private final Set<String> beforeWrongDisks = new TreeSet<>();
     private final Set<String> acknowledged = new TreeSet<>();
+
+    /** The acknowledged keys, without those of a second cluster. */
+    private final Set<String> replicated = new TreeSet<>();
+
     private final Map<Entry, Bytes> predecessors = new HashMap<>();
     private boolean merged;
+    private boolean denying;
+
+    /** Whether a wrong disk has broken an assumption of Raft, so that etcd may also fail with an intact quorum. */
+    private boolean raftIsUnsafe;
+
     private int writes;
     private Bytes snapshot = Bytes.EMPTY;
     private Optional<String> violation = Optional.empty();
@@ -60,6 +74,18 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
         /** The ID whose WAL it has lost, for as long as a reachable peer knows that ID; otherwise 0. */
         long lostId;
+
+        /** Whether it has voted or followed a leader on a wrong disk. Its original disk is then rolled back. */
+        boolean tookPart;
+
+        /** Whether it may have lost committed entries that only one of the others has. */
+        boolean lostCommitted;
+
+        /** Whether it has not started since it got an empty or restored disk. */
+        boolean newLog;
+
+        /** Whether its member has exited by itself on the attached disk. */
+        boolean exited;
 
         Node(Machine machine) {
             this.machine = machine;
@@ -120,8 +146,13 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
     @Override
     protected void boot(Host host) {
-        disconnectedNanos = run.simulation.nanos();
-        node(host).linkNanos = disconnectedNanos + (host.late ? LINK_DELAY.toNanos() : 0);
+        long now = run.simulation.nanos();
+        // A member with a new log gives a running leader the time to reach it.
+        if (!node(host).newLog || host.late || leaders().stream().allMatch(leader -> Reshaping.voters(leader) == 1)) {
+            disconnectedNanos = now;
+        }
+        node(host).newLog = false;
+        node(host).linkNanos = now + (host.late ? LINK_DELAY.toNanos() : 0);
         connect();
         spawn(host);
     }
@@ -135,8 +166,12 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         }
     }
 
+    private boolean repairs(Host host) {
+        return automation && host.autoRepair && !host.etcd;
+    }
+
     private void configure(Host host) {
-        boolean repairs = automation && host.autoRepair && !host.etcd;
+        boolean repairs = repairs(host);
         var flags = new ArrayList<>(flags(host));
         flags.add("--auto-repair=" + repairs);
         flags.add("--replace-if-empty=" + (repairs && host.replaceIfEmpty));
@@ -158,7 +193,31 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     protected void attach(Host host, Map<Path, Bytes> disk) {
         checkNoMerge();
         node(host).lostId = disk.isEmpty() && !host.onOriginal ? machine(host).lastId() : 0;
+        node(host).lostCommitted = host.hadWrongDisk && !haveSameLog(except(List.of(host)));
+        node(host).newLog = disk.isEmpty();
+        node(host).exited = false;
         machine(host).setFiles(disk);
+    }
+
+    /** Returns whether the original disks are attached, and have the same committed entries. */
+    private boolean haveSameLog(List<Host> members) {
+        if (members.stream().anyMatch(host -> !host.onOriginal)) {
+            return false;
+        }
+        var logs = members.stream()
+                .flatMap(host -> WalCopy.of(copyDisk(host)).stream())
+                .toList();
+        return logs.stream().allMatch(log -> logs.stream().allMatch(log::covers));
+    }
+
+    @Override
+    protected void deleteFinding(Host host) {
+        var files = copyDisk(host);
+        // With --auto-repair, a member resumes by itself.
+        if (!repairs(host) && files.remove(Path.of("/data", FINDING)) != null) {
+            node(host).exited = false;
+            machine(host).setFiles(files);
+        }
     }
 
     @Override
@@ -168,6 +227,8 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
     @Override
     protected void restoreSnapshot(Host host) {
+        // A restore writes a WAL, so the member cannot know that it has lost one.
+        node(host).lostId = 0;
         configure(host);
         try {
             machine(host).restore(new Database(snapshot.toByteArray()));
@@ -221,7 +282,9 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     protected void deny(List<Host> targets) {
         var steps = List.of(DiskStep.LIST, DiskStep.OPEN);
         targets.forEach(host -> machine(host).disk().fail(steps, FaultyDisk.Files.ALL, 1));
+        denying = true;
         settle();
+        denying = false;
         targets.forEach(host -> machine(host).disk().stopFailing());
     }
 
@@ -240,8 +303,75 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         acknowledged.clear();
     }
 
-    /** Undoes all mistakes: connects and starts all members, attaches the original disks in turn, and reboots. */
-    void undoMistakes(boolean autoRepair) {
+    /**
+     * Checks that the running, connected members with intact disks serve all keys that the cluster has acknowledged, if
+     * they are a quorum. etcd does so whatever the disk of the third member holds, with two exceptions:
+     *
+     * <ul>
+     *   <li>The third member has lost committed entries, and votes while only one of the others has them.
+     *   <li>It runs with the ID of another member. {@code --auto-repair} must prevent that.
+     * </ul>
+     *
+     * @param write whether each of them must also acknowledge a write
+     */
+    void checkIntactQuorum(boolean write) {
+        var members = hosts.stream()
+                .filter(host -> host.enabled && !host.cut && isIntact(host))
+                .toList();
+        for (var host : members) {
+            long end = run.simulation.nanos() + TIMEOUT.toNanos();
+            var keys = Optional.<Set<String>>empty();
+            while (keys.isEmpty() && isDemanded(members) && run.simulation.nanos() < end) {
+                pause(TICK);
+                keys = serving(host)
+                        .filter(member -> !write || succeeds(put(member, "check")))
+                        .flatMap(this::keys);
+            }
+            if (isDemanded(members) && !keys.orElse(Set.of()).containsAll(replicated)) {
+                violated((keys.isEmpty() ? "an intact quorum does not serve: " : "an intact quorum has lost writes: ")
+                        + host);
+            }
+        }
+    }
+
+    private boolean isDemanded(List<Host> members) {
+        return 1 < members.size() && !raftIsUnsafe && violation.isEmpty();
+    }
+
+    private boolean isIntact(Host host) {
+        return !host.hadWrongDisk
+                || (host.onOriginal && !node(host).tookPart && steps("proposePendingReplacement") == 0);
+    }
+
+    /** Returns the keys by a linearizable read; empty if it fails. */
+    private Optional<Set<String>> keys(KvorumMember member) {
+        var all = KeyRange.prefix(Bytes.utf8("k"));
+        var read = member.keys().range(RangeRequest.of(all.key(), all.rangeEnd()), Caller.process());
+        if (!succeeds(read)) {
+            return Optional.empty();
+        }
+        return Optional.of(((RangeResult.Rows) read.join())
+                .kvs().stream()
+                        .map(pair -> Translation.kv(pair).key().toStringUtf8())
+                        .collect(toSet()));
+    }
+
+    /** Records what a member does on a wrong disk. */
+    private void observe(Host host) {
+        machine(host).process().filter(member -> !host.onOriginal).ifPresent(member -> {
+            node(host).tookPart |= member.leader() != 0 && member.leader() != member.memberId();
+            raftIsUnsafe |= !repairs(host)
+                    && member.cluster().members().stream()
+                            .anyMatch(self -> self.id() == member.memberId()
+                                    && !self.peerUrls().contains(peerUrl(host)));
+        });
+    }
+
+    /**
+     * Undoes all mistakes: connects and starts all members, attaches the original disks in turn, and reboots in the
+     * given order. All members then have the right data, so the operator deletes their findings.
+     */
+    void undoMistakes(boolean autoRepair, String order) {
         hosts.forEach(host -> host.cut = false);
         hosts.forEach(this::start);
         var leaderLast = hosts.stream()
@@ -250,8 +380,8 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
                         machine(host).member().filter(KvorumMember::isLeader).isPresent()))
                 .toList();
         leaderLast.forEach(host -> perform("original " + host.name));
-        restart(hosts, () -> hosts.forEach(host -> host.autoRepair = autoRepair));
-        settle();
+        hosts.forEach(host -> host.autoRepair = autoRepair);
+        perform("resume all " + order);
     }
 
     /** Checks that a recovered cluster keeps serving beside the leftover member, also after its own restart. */
@@ -291,7 +421,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         for (long ticks = limit.dividedBy(TICK); 0 < ticks; ticks--) {
             tick();
             BooleanSupplier step = () -> {
-                nodes.forEach(node -> supervise(node.machine));
+                hosts.forEach(this::supervise);
                 return condition.getAsBoolean();
             };
             if (run.simulation.runUntil(step, TICK)) {
@@ -318,8 +448,11 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
                 spawn(host);
             }
         }
-        if (GRACE.toNanos() <= now - disconnectedNanos && quorumHasKeptItsDisks() && violation.isEmpty()) {
-            hosts.stream().filter(host -> !host.onOriginal).forEach(this::checkNoSecondCluster);
+        if (quorumHasKeptItsDisks() && violation.isEmpty()) {
+            hosts.stream()
+                    .filter(host -> !host.onOriginal)
+                    .filter(host -> node(host).exited || GRACE.toNanos() <= now - disconnectedNanos)
+                    .forEach(this::checkNoSecondCluster);
         }
     }
 
@@ -348,11 +481,17 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     }
 
     private void checkVoter(String name) {
-        for (var node : nodes) {
-            if (node.machine.name().equals(name) && node.lostId != 0 && node.lostId == node.machine.lastId()) {
-                violated("an emptied member votes, although a reachable peer knows that it has started: " + name);
-            }
+        var host = hosts.stream()
+                .filter(each -> each.name.equals(name))
+                .findFirst()
+                .orElseThrow();
+        var node = node(host);
+        if (node.lostId != 0 && node.lostId == node.machine.lastId()) {
+            violated("an emptied member votes, although a reachable peer knows that it has started: " + name);
         }
+        node.tookPart |= !host.onOriginal;
+        node.lostCommitted = node.lostCommitted && !isIntact(host) && !haveSameLog(except(List.of(host)));
+        raftIsUnsafe |= node.lostCommitted;
     }
 
     private void checkNoSecondCluster(Host host) {
@@ -368,11 +507,14 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         return hosts.stream().filter(host -> host.hadWrongDisk).count() <= 1;
     }
 
-    private void supervise(Machine machine) {
+    private void supervise(Host host) {
+        var machine = machine(host);
         if (machine.isRunning()) {
+            observe(host);
             var unused = machine.bury();
             machine.hasNewMember();
             if (!machine.isRunning()) {
+                node(host).exited |= !denying;
                 network.processEnded(machine.name(), false);
             }
         }
@@ -385,7 +527,10 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     }
 
     private List<KvorumMember> serving() {
-        return hosts.stream().flatMap(host -> serving(host).stream()).toList();
+        return hosts.stream()
+                .filter(host -> !host.superseded)
+                .flatMap(host -> serving(host).stream())
+                .toList();
     }
 
     private List<KvorumMember> leaders() {
@@ -421,7 +566,12 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         writes += count;
         for (var leader : leaders()) {
             var all = CompletableFuture.allOf(keys.stream()
-                    .map(key -> put(leader, key).thenRun(() -> acknowledged.add(key)))
+                    .map(key -> put(leader, key).thenRun(() -> {
+                        acknowledged.add(key);
+                        if (1 < Reshaping.voters(leader)) {
+                            replicated.add(key);
+                        }
+                    }))
                     .toArray(CompletableFuture<?>[]::new));
             await(all::isDone, PAUSE);
             pause(Duration.ofMillis(300));

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Performs the actions of the operator search on three hosts, which a subclass simulates or runs as processes. An
@@ -19,12 +20,17 @@ import java.util.Map;
  *   <li>{@code stop}, {@code start} and {@code restart} control the process, and {@code wait 70} lets seconds pass.
  *   <li>{@code lead} transfers leadership, {@code add} adds a member, and {@code snapshot} copies a disk.
  *   <li>{@code earlier}, {@code empty} and {@code original} restart on that copy, an empty disk, or the original.
- *   <li>{@code other} restarts on a copy of the next member's disk.
+ *   <li>{@code other} restarts on a copy of the next member's disk, and {@code restored} on a restored snapshot.
+ *   <li>{@code resume} restarts without the file in which a member has recorded why it exits.
  *   <li>{@code deny} makes the files inaccessible for a while, and {@code cut} cuts or restores the network.
  *   <li>{@code late} delays the network after each start.
  *   <li>{@code auto-repair} and {@code replace-if-empty} toggle that flag.
  *   <li>{@code force}, {@code restore}, {@code rebuild} and {@code replace} are deliberate recoveries.
+ *   <li>{@code grow} adds the other hosts to a recovered cluster, each while its old member is still running.
  * </ul>
+ *
+ * <p>With the option {@code reboot}, all hosts restart. The option {@code m2/0.3/m1/10/m3} is the order of the starts,
+ * with the seconds between them. Without it, hosts start at the same time.
  *
  * @param <D> a copy of a disk
  */
@@ -35,12 +41,18 @@ public abstract class Operator<D> {
     /** A second cluster may acknowledge writes for this long after the real one can reach it. */
     protected static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** The file that {@code resume} deletes, in the data directory. */
+    protected static final String FINDING = "member/kvorum/finding";
+
+    private static final String AT_ONCE = "m1/0/m2/0/m3";
+
     protected final List<Host> hosts = List.of(new Host(1), new Host(2), new Host(3));
 
     private final D empty;
     private final Map<Host, D> snapshots = new HashMap<>();
     private final Map<Host, D> originals = new HashMap<>();
     private List<Host> recovered = List.of();
+    private String order = AT_ONCE;
 
     /** What the operator has configured on a host. */
     public static final class Host {
@@ -61,6 +73,9 @@ public abstract class Operator<D> {
 
         /** Whether it has ever had a wrong disk. */
         public boolean hadWrongDisk;
+
+        /** Whether it belongs to an old cluster that has kept its quorum beside a recovered one. */
+        public boolean superseded;
 
         private List<Host> listed = List.of();
         private String token = "first";
@@ -92,6 +107,8 @@ public abstract class Operator<D> {
     protected abstract D copyDisk(Host host);
 
     protected abstract void attach(Host host, D disk);
+
+    protected abstract void deleteFinding(Host host);
 
     /** As {@code snapshot save}. */
     protected abstract void saveSnapshot(Host host);
@@ -149,6 +166,7 @@ public abstract class Operator<D> {
         var targets = hosts.stream()
                 .filter(host -> object.equals("all") || object.contains(host.name))
                 .toList();
+        order = words.stream().filter(word -> word.contains("/")).findFirst().orElse(AT_ONCE);
         switch (words.get(0)) {
             case "bootstrap" -> bootstrap(object, !words.contains("manual"));
             case "write" -> write(object.equals("few") ? 2 : object.equals("many") ? 25 : 120);
@@ -157,7 +175,7 @@ public abstract class Operator<D> {
             case "lead" -> moveLeader(targets.get(0));
             case "late" -> targets.forEach(host -> host.late ^= true);
             case "add" -> {
-                add(targets.get(0), hosts);
+                add(except(targets).get(0), targets.get(0), hosts);
                 targets.get(0).token = token(words);
             }
             default -> {
@@ -171,14 +189,17 @@ public abstract class Operator<D> {
         var command = words.get(0);
         switch (command) {
             case "stop" -> targets.forEach(this::stop);
-            case "start" -> targets.forEach(this::start);
+            case "start" -> startInOrder(targets);
             case "restart" -> restart(targets, () -> {});
-            case "earlier", "empty", "other", "original" -> restart(targets, () -> swapDisks(command, targets));
+            case "resume" -> restart(targets, () -> targets.forEach(this::deleteFinding));
+            case "earlier", "empty", "other", "restored", "original" ->
+                restart(words.contains("reboot") ? hosts : targets, () -> swapDisks(command, targets));
             case "auto-repair" -> restart(targets, () -> targets.forEach(host -> host.autoRepair ^= true));
             case "replace-if-empty" -> targets.forEach(host -> host.replaceIfEmpty ^= true);
             case "cut" -> targets.forEach(host -> host.cut ^= true);
             case "deny" -> deny(targets);
             case "force", "restore", "rebuild" -> recover(words, targets);
+            case "grow" -> grow();
             case "replace" -> {
                 recovered = except(targets);
                 hosts.forEach(host -> host.cut = false);
@@ -198,7 +219,7 @@ public abstract class Operator<D> {
             host.etcd = origin.equals("etcd") || origin.equals("migrated");
             host.listed = initial;
         }
-        initial.forEach(this::start);
+        startInOrder(initial);
         awaitServing(initial);
         write(2);
         saveSnapshot(first);
@@ -221,16 +242,33 @@ public abstract class Operator<D> {
         write(10);
     }
 
-    private void add(Host host, List<Host> listed) {
-        addMember(except(List.of(host)).get(0), host);
+    private void add(Host endpoint, Host host, List<Host> listed) {
+        addMember(endpoint, host);
         host.listed = listed;
         host.joins = true;
     }
 
     private void join(Host host, List<Host> listed) {
-        add(host, listed);
+        add(except(List.of(host)).get(0), host, listed);
         start(host);
         awaitServing(listed);
+    }
+
+    private void grow() {
+        var first = recovered.get(0);
+        recovered.forEach(host -> host.cut = false);
+        awaitServing(recovered);
+        for (var host : except(recovered)) {
+            var members = Stream.concat(recovered.stream(), Stream.of(host)).toList();
+            host.cut = false;
+            add(first, host, members);
+            settle();
+            host.token = first.token;
+            host.superseded = false;
+            restart(List.of(host), () -> attach(host, empty));
+            recovered = members;
+            awaitServing(members);
+        }
     }
 
     private void replace(Host host) {
@@ -246,7 +284,9 @@ public abstract class Operator<D> {
     /** The last of the other members is left as it is. So the old cluster has no quorum, unless an option keeps it. */
     private void recover(List<String> words, List<Host> targets) {
         var others = except(targets);
-        if (others.size() == 2 && !words.contains("beside-quorum")) {
+        if (words.contains("beside-quorum")) {
+            others.forEach(host -> host.superseded = true);
+        } else if (others.size() == 2) {
             stop(others.get(0));
         }
         targets.forEach(this::stop);
@@ -268,7 +308,7 @@ public abstract class Operator<D> {
                 }
             }
         }
-        targets.forEach(this::start);
+        startInOrder(targets);
         if (words.contains("force")) {
             awaitServing(targets);
             targets.forEach(host -> host.forces = false);
@@ -300,6 +340,9 @@ public abstract class Operator<D> {
                         case "original" -> originals.getOrDefault(host, empty);
                         default -> empty;
                     });
+            if (disk.equals("restored")) {
+                restoreSnapshot(host);
+            }
         }
     }
 
@@ -310,7 +353,21 @@ public abstract class Operator<D> {
     protected final void restart(List<Host> targets, Runnable meanwhile) {
         targets.forEach(this::stop);
         meanwhile.run();
-        targets.forEach(this::start);
+        startInOrder(targets);
+    }
+
+    private void startInOrder(List<Host> targets) {
+        var steps = order.split("/", -1);
+        var waiting = new ArrayList<>(targets);
+        for (int i = 0; !waiting.isEmpty(); i += 2) {
+            var host = hosts.get(Integer.parseInt(steps[i].substring(1)) - 1);
+            if (waiting.remove(host)) {
+                start(host);
+                if (!waiting.isEmpty()) {
+                    pause(Duration.parse("PT" + steps[i + 1] + "S"));
+                }
+            }
+        }
     }
 
     private void stop(Host host) {

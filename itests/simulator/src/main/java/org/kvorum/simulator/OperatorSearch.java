@@ -16,8 +16,12 @@ import java.util.stream.Stream;
  * <p>{@link Operator} lists the actions. The checks are:
  *
  * <ul>
- *   <li>No second cluster acknowledges writes from 5 s after the real one can reach it.
- *   <li>An emptied member does not vote while a reachable peer knows it. No WAL has had entries of two histories.
+ *   <li>After each action, a running and connected quorum with intact disks
+ *       {@linkplain OperatedCluster#checkIntactQuorum serves its data}.
+ *   <li>No second cluster acknowledges writes from 5 s after the real one can reach it. It acknowledges none if it
+ *       starts with a new log beside the real leader, or after its member has exited once.
+ *   <li>An emptied member does not vote while a reachable peer knows it.
+ *   <li>With {@code --auto-repair} on all members, no WAL has had entries of two histories.
  *   <li>No write is lost that the oracle keeps, or that preceded the wrong disks of a single member.
  *   <li>Nothing is quarantined, and no member is removed, except with {@code --replace-if-empty}.
  *   <li>The cluster is available if the oracle's is, or if a quorum has kept its disks.
@@ -34,15 +38,19 @@ public final class OperatorSearch implements Search {
             "earlier",
             "empty",
             "other",
+            "restored",
             "original",
             "deny",
             "cut",
             "late",
             "auto-repair",
             "replace-if-empty");
-    private static final Set<String> DISKS = Set.of("earlier", "empty", "other", "original");
+    private static final Set<String> DISKS = Set.of("earlier", "empty", "other", "restored", "original");
     private static final Set<String> POWER =
-            Set.of("stop", "start", "earlier", "empty", "other", "original", "auto-repair");
+            Set.of("stop", "start", "restart", "earlier", "empty", "other", "restored", "original", "auto-repair");
+
+    /** The seconds between two starts: none, below and above the election timeout, and above all request timeouts. */
+    private static final List<String> GAPS = List.of("0", "0.3", "3", "10");
 
     /** etcd serves after each of these. Where the cluster ID is reused, it may also merge the two histories. */
     private static final List<String> RECOVERIES = List.of(
@@ -50,6 +58,7 @@ public final class OperatorSearch implements Search {
             "force m2",
             "restore m1",
             "restore m2 new-token",
+            "restore m1 beside-quorum new-token",
             "restore m1+m2 all-listed new-token",
             "restore all",
             "rebuild m1",
@@ -60,7 +69,8 @@ public final class OperatorSearch implements Search {
             "replace m1",
             "replace m3");
 
-    private static final String HARMLESS = "(bootstrap|lead|write|wait|stop|start|cut|late) .*";
+    private static final String RECOVERY = "(force|restore|rebuild|replace) .*";
+    private static final String HARMLESS = "(bootstrap|lead|write|wait|stop|start|restart|cut|late) .*";
 
     /** What Raft keeps after a rollback depends on who wins the elections, so the oracle must agree with all seeds. */
     private static final int ORACLE_SEEDS = 12;
@@ -70,8 +80,31 @@ public final class OperatorSearch implements Search {
         return new OperatorSearch().random(firstSeed, length);
     }
 
+    /** Each action that starts several hosts gets one of the 96 orders, which depends on the earlier actions. */
     @Override
     public List<String> next(List<String> before) {
+        var dice = new Dice(before.hashCode(), "orders");
+        return actions(before).stream()
+                .map(action -> startsSeveral(action) ? action + " " + order(dice) : action)
+                .toList();
+    }
+
+    private static boolean startsSeveral(String action) {
+        return action.matches("(?!stop|snapshot|deny|cut|late|replace|grow)\\S+ (all|m.\\+m.).*|.* reboot");
+    }
+
+    private static String order(Dice dice) {
+        var waiting = new ArrayList<>(MEMBERS);
+        var steps = new ArrayList<String>();
+        while (1 < waiting.size()) {
+            var member = dice.oneOf(waiting);
+            waiting.remove(member);
+            steps.addAll(List.of(member, dice.oneOf(GAPS)));
+        }
+        return String.join("/", steps) + "/" + waiting.get(0);
+    }
+
+    private static List<String> actions(List<String> before) {
         if (before.isEmpty()) {
             return Stream.of("kvorum", "etcd", "grown", "migrated", "restored")
                     .flatMap(origin -> Stream.of("bootstrap " + origin, "bootstrap " + origin + " manual"))
@@ -79,12 +112,15 @@ public final class OperatorSearch implements Search {
                     .toList();
         }
         var actions = new ArrayList<>(List.of("write few", "write many", "write compacted", "wait 70"));
-        var recovery = before.stream().filter(RECOVERIES::contains).findFirst();
+        var recovery =
+                before.stream().filter(action -> action.matches(RECOVERY)).findFirst();
         if (recovery.isPresent()) {
-            var members = recovery.get().split(" ", -1)[1];
+            var members = object(recovery.get());
             actions.addAll(List.of("restart " + members, "cut " + members, "late " + members));
             if (recovery.get().startsWith("replace")) {
                 actions.add("earlier " + members);
+            } else if (recovery.get().matches("(?!.*all-listed).*new-token.*") && !before.contains("grow all")) {
+                actions.add("grow all");
             }
             return actions;
         }
@@ -98,16 +134,22 @@ public final class OperatorSearch implements Search {
         if (before.size() == 1) {
             actions.add("lead m2");
         }
+        actions.add("restart all");
         // m1 is the leader. The followers are symmetric until an action has named one, unless their flags differ.
         boolean symmetric =
-                !before.get(0).contains("grown") && before.stream().noneMatch(action -> action.endsWith("m2"));
+                !before.get(0).contains("grown") && before.stream().noneMatch(action -> action.contains("m2"));
         for (var verb : VERBS) {
             var affected = MEMBERS.stream()
                     .filter(member -> hasEffect(verb, member, before))
                     .toList();
             affected.stream()
                     .filter(member -> !(symmetric && member.equals("m3")))
-                    .forEach(member -> actions.add(verb + " " + member));
+                    .forEach(member -> {
+                        actions.add(verb + " " + member);
+                        if (DISKS.contains(verb)) {
+                            actions.add(verb + " " + member + " reboot");
+                        }
+                    });
             if (1 < affected.size()) {
                 actions.add(verb + " all");
             }
@@ -131,20 +173,35 @@ public final class OperatorSearch implements Search {
 
     private static String last(Set<String> verbs, String member, List<String> before) {
         return before.stream()
-                .filter(action -> action.endsWith(member) || action.endsWith("all"))
+                .filter(action -> List.of(member, "all").contains(object(action))
+                        || (verbs.equals(POWER) && action.contains("reboot")))
                 .map(action -> action.substring(0, action.indexOf(' ')))
                 .filter(verbs::contains)
                 .reduce("original", (earlier, later) -> later);
     }
 
+    private static boolean has(List<String> sequence, String verb) {
+        return sequence.stream().anyMatch(action -> action.startsWith(verb + " "));
+    }
+
+    private static String object(String action) {
+        return action.split(" ", -1)[1];
+    }
+
     @Override
     public boolean isValid(List<String> sequence) {
-        return !sequence.isEmpty() && sequence.get(0).startsWith("bootstrap");
+        return !sequence.isEmpty()
+                && sequence.get(0).startsWith("bootstrap")
+                && (!sequence.contains("grow all") || isRecovery(sequence));
+    }
+
+    private static boolean isRecovery(List<String> sequence) {
+        return sequence.stream().anyMatch(action -> action.matches(RECOVERY));
     }
 
     @Override
     public Optional<String> check(List<String> sequence) {
-        if (sequence.stream().anyMatch(action -> action.matches("(force|restore|rebuild|replace) .*"))) {
+        if (isRecovery(sequence)) {
             var cluster = new OperatedCluster(sequence.hashCode(), true);
             sequence.forEach(cluster::perform);
             cluster.checkRecovery();
@@ -154,7 +211,7 @@ public final class OperatorSearch implements Search {
         var together =
                 Stream.concat(sequence.stream(), Stream.of("original all")).toList();
         return harm(sequence)
-                .or(() -> next(sequence).contains("original all")
+                .or(() -> actions(sequence).contains("original all")
                         ? harm(together).map(text -> "after 'original all', " + text)
                         : Optional.empty());
     }
@@ -177,15 +234,16 @@ public final class OperatorSearch implements Search {
         if (!lost.isEmpty()) {
             return Optional.of("acknowledged writes have left the data directories: " + lost);
         }
-        if (cluster.hasMerged()) {
+        // A member without the flag compares no logs, as in etcd.
+        if (!isManual(sequence) && !has(sequence, "auto-repair") && cluster.hasMerged()) {
             return Optional.of("two histories were merged");
         }
-        // No action corrupts a file.
+        // Only a restore corrupts a store: with the same IDs, its member applies the entries of the snapshot again.
         boolean replaced = 0 < cluster.steps("proposePendingReplacement");
-        if (0 < cluster.steps("quarantine") + cluster.steps("fetchStore")) {
+        if (!has(sequence, "restored") && 0 < cluster.steps("quarantine") + cluster.steps("fetchStore")) {
             return Optional.of("intact files were replaced without an approval");
         }
-        if (replaced && sequence.stream().noneMatch(action -> action.startsWith("replace-if-empty"))) {
+        if (replaced && !has(sequence, "replace-if-empty")) {
             return Optional.of("a member was removed without an approval");
         }
         if (cluster.isAvailable()) {
@@ -208,8 +266,12 @@ public final class OperatorSearch implements Search {
 
     private static OperatedCluster run(List<String> sequence, long seed, boolean automation) {
         var cluster = new OperatedCluster(sequence.hashCode() + seed, automation);
-        sequence.forEach(cluster::perform);
-        cluster.undoMistakes(!isManual(sequence));
+        for (int i = 0; i < sequence.size(); i++) {
+            cluster.perform(sequence.get(i));
+            // An earlier write would hide the cases in which nothing is written between two actions.
+            cluster.checkIntactQuorum(i == sequence.size() - 1);
+        }
+        cluster.undoMistakes(!isManual(sequence), order(new Dice(sequence.hashCode(), "last order")));
         return cluster;
     }
 }

@@ -17,7 +17,7 @@ final class OperatorSearchTest {
 
     @Test
     void noSingleActionDoesHarm() {
-        assertThat(failures(search.all(2).filter(sequence -> Sample.has(sequence, 4))))
+        assertThat(failures(search.all(2).filter(sequence -> Sample.has(sequence, 7))))
                 .isEmpty();
     }
 
@@ -35,12 +35,22 @@ final class OperatorSearchTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"empty m1 reboot m1/0/m2/10/m3", "lead m2,restored m1,wait 70"})
+    void secondClusterDoesNotStopAnIntactQuorum(String mistake) {
+        assertThat(failuresInGrownClusters(mistake)).isEmpty();
+    }
+
+    @Test
+    void memberRestoredWithANewTokenGrowsBesideTheOldQuorum() {
+        assertThat(failuresInGrownClusters("restore m1 beside-quorum new-token,write few,grow all"))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {"force m1", "restore m1", "rebuild m2+m3", "stop m3,rebuild m1", "stop m3,rebuild m1 new-token"})
     void leftoverMemberDoesNotStopARecoveredCluster(String recovery) {
-        assertThat(failures(Stream.of("bootstrap grown,", "bootstrap grown manual,")
-                        .map(first -> List.of((first + recovery).split(",", -1)))))
-                .isEmpty();
+        assertThat(failuresInGrownClusters(recovery)).isEmpty();
     }
 
     /** With unchanged flags, m1 may only have lost its volume. compatibility.md lists this wait. */
@@ -58,9 +68,9 @@ final class OperatorSearchTest {
     @Tag("full")
     void noTwoActionsOnDisksDoHarm() {
         var onDisks = search.all(3).filter(sequence -> sequence.stream()
-                .allMatch(action -> action.matches("(bootstrap|write|earlier|empty|other) .*")));
+                .allMatch(action -> action.matches("(bootstrap|write|earlier|empty|other|restored) .*")));
         assertThat(failures(Stream.concat(
-                        onDisks.filter(sequence -> Sample.has(sequence, 10)),
+                        onDisks.filter(sequence -> Sample.has(sequence, 35)),
                         search.random(1, 10).limit(20 / Sample.EVERY))))
                 .isEmpty();
     }
@@ -73,6 +83,11 @@ final class OperatorSearchTest {
         assertThat(failures(Stream.of("m1", "m2", "m3")
                         .map(first -> List.of((mistake + ",original " + first).split(",", -1)))))
                 .isEmpty();
+    }
+
+    private List<String> failuresInGrownClusters(String actions) {
+        return failures(Stream.of("bootstrap grown,", "bootstrap grown manual,")
+                .map(first -> List.of((first + actions).split(",", -1))));
     }
 
     private List<String> failures(Stream<List<String>> sequences) {

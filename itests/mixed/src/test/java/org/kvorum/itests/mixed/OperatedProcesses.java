@@ -59,6 +59,7 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
         Duration down = Duration.ZERO;
         boolean starting;
         int exits;
+        List<String> ownFlags = List.of();
 
         Node(Host host) {
             member = new MixedMember(host.name, kind, directory, "http");
@@ -77,6 +78,24 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
 
     void run() {
         sequence.forEach(this::perform);
+    }
+
+    private Host host(String name) {
+        return hosts.stream().filter(host -> host.name.equals(name)).findFirst().orElseThrow();
+    }
+
+    MixedMember member(String name) {
+        return node(host(name)).member;
+    }
+
+    /** Returns how often the supervisor has restarted a member. */
+    int exits(String name) {
+        return node(host(name)).exits;
+    }
+
+    /** Sets additional flags for the later starts of a member. */
+    void setOwnFlags(String name, List<String> flags) {
+        node(host(name)).ownFlags = flags;
     }
 
     private Node node(Host host) {
@@ -116,6 +135,7 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
         if (node.member.kind() == Kind.KVORUM && host.autoRepair) {
             flags.addAll(List.of("--auto-repair", "--replace-if-empty=" + host.replaceIfEmpty));
         }
+        flags.addAll(node.ownFlags);
         node.member.spawn(host.name + "=" + peerUrl(host), "new", flags);
     }
 
@@ -209,6 +229,7 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
     private void probe() {
         var wrong = hosts.stream().filter(host -> host.hadWrongDisk).toList();
         if (wrong.size() != 1
+                || !recovered().isEmpty()
                 || !hosts.stream()
                         .allMatch(host -> host.enabled
                                 && node(host).linked
@@ -240,7 +261,8 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
         pause(PAUSE);
     }
 
-    private void await(String what, Callable<Boolean> condition) {
+    /** Supervises the members until a condition holds. */
+    void await(String what, Callable<Boolean> condition) {
         if (!succeeds(condition)) {
             Waiting.until(
                     what + "; see " + directory,
@@ -272,6 +294,14 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
     @Override
     protected void attach(Host host, Path disk) {
         copy(disk, data(host));
+    }
+
+    @Override
+    protected void deleteFinding(Host host) {
+        if (!host.autoRepair) {
+            assertThat(execute(List.of("rm", "-f", data(host).resolve(FINDING))))
+                    .isEmpty();
+        }
     }
 
     private void copy(Path from, Path to) {
@@ -397,11 +427,15 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
         acknowledged.clear();
     }
 
-    /** Returns the members that serve twice in one process. One that the supervisor keeps restarting does not. */
+    /**
+     * Returns the members that serve twice in one process. One that the supervisor keeps restarting does not. One with
+     * a wrong disk is left out, because a race decides whether it serves.
+     */
     List<String> serving() {
         pause(GRACE);
         var exits = nodes.stream().map(node -> node.exits).toList();
-        var first = hosts.stream().filter(this::serves).toList();
+        var first =
+                hosts.stream().filter(host -> host.onOriginal && serves(host)).toList();
         pause(PAUSE);
         return first.stream()
                 .filter(host -> serves(host) && node(host).exits == exits.get(host.number - 1))
@@ -411,10 +445,7 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
 
     /** Waits until a member serves, and returns its keys. */
     Set<String> keysAt(String name) {
-        var host = hosts.stream()
-                .filter(each -> each.name.equals(name))
-                .findFirst()
-                .orElseThrow();
+        var host = host(name);
         var keys = new TreeSet<String>();
         await(name + " serves", () -> serves(host) && keys.addAll(admin(host).keys()));
         return keys;

@@ -27,22 +27,22 @@ import org.kvorum.simulator.OperatorSearch;
 class OperatorOracleTest {
     private static final List<String> SAMPLE = List.of(
             "bootstrap grown,lead m2,late m1,empty m1,wait 8: m2 m3",
-            "bootstrap grown manual,lead m2,empty m1,wait 10: m2 m3",
-            "bootstrap grown,rebuild m1 new-token,write few: m1",
             "bootstrap kvorum relayed manual,force m1,write few: m1",
             "bootstrap pair,add m3 new-token,stop m2,start m3: m1 m3");
 
     private static final List<String> MORE = List.of(
             "bootstrap grown,lead m2,empty m1,wait 70: m2 m3",
+            "bootstrap grown,empty m1 reboot m2/0.3/m1/3/m3: m2 m3",
+            "bootstrap grown,restored m1 reboot m1/3/m3/3/m2: m2 m3",
+            "bootstrap kvorum,earlier m2 reboot m2/0/m3/10/m1: m1 m3",
+            "bootstrap grown,rebuild m1 new-token,write few: m1",
             "bootstrap pair,add m3,stop m2,start m3: m1 m3",
             "bootstrap grown,rebuild m1,wait 5: m1",
             "bootstrap grown,restore m1,write few: m1",
             "bootstrap grown,stop m3,restore m1,write few,start m3,wait 5: m1",
             "bootstrap grown,stop m3,rebuild m1,write few,start m3,wait 5: m1",
             "bootstrap grown,lead m2,rebuild m1 beside-quorum,wait 5: m2 m3",
-            "bootstrap grown,lead m2,restore m1 beside-quorum,wait 5: m2 m3",
             "bootstrap grown,lead m2,rebuild m1 beside-quorum new-token,wait 5: m1 m2 m3",
-            "bootstrap grown,lead m2,restore m1 beside-quorum new-token,wait 5: m1 m2 m3",
             "bootstrap etcd,restore m1+m2 all-listed new-token,write few: m1 m2",
             "bootstrap kvorum,rebuild m1+m2 all-listed new-token: m1 m2",
             "bootstrap restored,rebuild m2+m3,write few: m2 m3",
@@ -55,6 +55,12 @@ class OperatorOracleTest {
             // or was bootstrapped with the same flags.
             "bootstrap grown,((?!stop m3).)*rebuild m1([,:].*)?");
 
+    /**
+     * With one wrong disk, the clusters are compared while it is attached. With these, the operator undoes it first.
+     */
+    private static final String NO_INTACT_QUORUM =
+            ".*,(other .*|(earlier|empty|restored) (all.*|.*,(earlier|empty|restored) .*))";
+
     static Stream<String> cases() {
         var actions = System.getProperty("kvorum.actions");
         var selected = System.getProperty("kvorum.cases");
@@ -65,7 +71,7 @@ class OperatorOracleTest {
             return OperatorSearch.sequences(Long.getLong("kvorum.seed", 1), 4)
                     .map(sequence -> String.join(",", sequence))
                     .filter(text -> !text.contains("deny"))
-                    .map(text -> text.matches(".*(earlier|empty|other) .*") ? text + ",original all" : text)
+                    .map(text -> text.matches(NO_INTACT_QUORUM) ? text + ",original all,resume all" : text)
                     .limit(count);
         } else if (selected != null) {
             return Stream.concat(SAMPLE.stream(), MORE.stream())
