@@ -486,7 +486,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
                 .findFirst()
                 .orElseThrow();
         var node = node(host);
-        if (node.lostId != 0 && node.lostId == node.machine.lastId()) {
+        if (node.lostId != 0 && node.lostId == node.machine.lastId() && (repairs(host) || !host.listsOnlyItself())) {
             violated("an emptied member votes, although a reachable peer knows that it has started: " + name);
         }
         node.tookPart |= !host.onOriginal;

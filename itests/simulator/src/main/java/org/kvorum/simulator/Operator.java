@@ -87,6 +87,13 @@ public abstract class Operator<D> {
             this.name = "m" + number;
         }
 
+        /**
+         * Returns whether its flags name no other member. Without a log, it then votes under its old ID, as in etcd.
+         */
+        boolean listsOnlyItself() {
+            return listed.size() == 1;
+        }
+
         @Override
         public String toString() {
             return name;
@@ -288,6 +295,14 @@ public abstract class Operator<D> {
             others.forEach(host -> host.superseded = true);
         } else if (others.size() == 2) {
             stop(others.get(0));
+            var host = targets.get(0);
+            boolean sameIds = host.listsOnlyItself()
+                    && !words.contains("new-token")
+                    && (words.contains("restore") || (words.contains("rebuild") && !host.autoRepair));
+            if (sameIds) {
+                // As in etcd, the leftover could win the first election. It is started after that.
+                stop(others.get(1));
+            }
         }
         targets.forEach(this::stop);
         // The old leader steps down.

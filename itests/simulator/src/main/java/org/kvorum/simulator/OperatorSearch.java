@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *       {@linkplain OperatedCluster#checkIntactQuorum serves its data}.
  *   <li>No second cluster acknowledges writes from 5 s after the real one can reach it. It acknowledges none if it
  *       starts with a new log beside the real leader, or after its member has exited once.
- *   <li>An emptied member does not vote while a reachable peer knows it.
+ *   <li>An emptied member does not vote while a reachable peer knows it, unless it lists only itself and has no flag.
  *   <li>With {@code --auto-repair} on all members, no WAL has had entries of two histories.
  *   <li>No write is lost that the oracle keeps, or that preceded the wrong disks of a single member.
  *   <li>Nothing is quarantined, and no member is removed, except with {@code --replace-if-empty}.

@@ -30,7 +30,7 @@ final class OperatorSearchTest {
                 "bootstrap grown manual,empty m1",
                 "bootstrap migrated manual,empty m1"
             })
-    void emptiedMemberNeitherServesNorVotes(String sequence) {
+    void emptiedMemberDoesNoHarm(String sequence) {
         assertThat(search.failure(List.of(sequence.split(",", -1)))).isEmpty();
     }
 
