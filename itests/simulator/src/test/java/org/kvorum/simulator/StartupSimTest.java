@@ -3,11 +3,13 @@ package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
@@ -102,6 +104,51 @@ final class StartupSimTest {
         assertThat(m3.process().orElseThrow().leader()).isNotZero();
     }
 
+    @Test
+    void repairComparesWithALeaderThatHasJoinedMeanwhile() {
+        var m1 = grow(true);
+        cluster.kill(m1);
+        var m4 = add();
+        lead(m4);
+
+        assertThat(m1.start()).isEmpty();
+        run(LONG);
+
+        assertThat(m1.process().orElseThrow().leader()).isEqualTo(m4.lastId());
+    }
+
+    /** m1 cannot reach its peers, so a comparison would take longer than it waits. */
+    @Test
+    void repairLetsTheLeaderReachARestoredMemberAtOnce() throws IOException {
+        // Without the flag, the cluster has the ID that a restore computes.
+        var m1 = grow(false);
+        m1.setOwnFlags("--auto-repair=true");
+        var database = new Database(
+                Objects.requireNonNull(m1.files().get(Database.FILE)).toByteArray());
+        cluster.kill(m1);
+        m1.setFiles(Map.of());
+        m1.restore(database);
+        machines.subList(1, 3).forEach(other -> cluster.network().cut(m1.name(), other.name()));
+
+        assertThat(m1.start()).isEmpty();
+
+        cluster.await(() -> {
+            cluster.members();
+            assertThat(m1.process().filter(KvorumMember::isLeader)).isEmpty();
+            return m1.files().containsKey(FINDING);
+        });
+    }
+
+    private Machine add() {
+        var added = cluster.addLearner();
+        assertThat(added.start()).isEmpty();
+        run(LONG);
+        assertThat(cluster.succeeds(cluster.leader().cluster().promoteMember(added.lastId(), Caller.process())))
+                .isTrue();
+        run(LONG);
+        return added;
+    }
+
     /** Returns m1. m2 is the leader, and there is one key. */
     private Machine grow(boolean autoRepair) {
         var scenario = Mixture.faults()
@@ -109,20 +156,13 @@ final class StartupSimTest {
                 .and(Scenario.AUTO_REPAIR, autoRepair)
                 .and(Scenario.DURABLE_ENGINE, true)
                 .and(Scenario.PRE_VOTE, true)
+                .and(Scenario.STRICT_RECONFIG, false)
                 .and(Scenario.QUOTA_BYTES, 0)
                 .and(Scenario.LATENCY, Duration.ofMillis(2))
                 .and(Scenario.SYNC_TIME, Duration.ofMillis(2))
                 .of(1);
-        cluster = new ScriptedCluster(scenario, Sabotage.NONE, "--replace-if-empty=false");
-        for (int i = 0; i < 2; i++) {
-            var added = cluster.addLearner();
-            assertThat(added.start()).isEmpty();
-            run(LONG);
-            assertThat(cluster.succeeds(cluster.leader().cluster().promoteMember(added.lastId(), Caller.process())))
-                    .isTrue();
-            run(LONG);
-        }
-        machines.addAll(cluster.machines());
+        cluster = new ScriptedCluster(scenario, Sabotage.NONE);
+        machines.addAll(List.of(cluster.machines().get(0), add(), add()));
         lead(machines.get(1));
         put("first");
         machines.get(0).setCorrupt(true);

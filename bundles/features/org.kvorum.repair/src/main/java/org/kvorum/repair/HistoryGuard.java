@@ -99,10 +99,7 @@ final class HistoryGuard {
                 .filter(id -> id != memberId)
                 .forEach(id -> comparisons.computeIfAbsent(id, Comparison::new));
         comparisons.keySet().removeIf(supervised::isRemoved);
-        // A member without a leader compares again, because the peer may be ignoring it.
-        comparisons.values().stream()
-                .filter(each -> leaderless || !each.is(State.ACCEPTED))
-                .forEach(each -> each.request(false));
+        comparisons.values().stream().filter(each -> !each.is(State.ACCEPTED)).forEach(each -> each.request(false));
         loop.schedule(INTERVAL, this::tick);
     }
 
