@@ -12,7 +12,7 @@ on:
     inputs:
       minutes:
         description: The time budget, at most 300
-        default: '90'
+        default: '150'
       seed:
         description: The seed; by default, a new one
 
@@ -51,7 +51,7 @@ jobs:
           init-shell: none
       # Pods and memory limits need root, and a member refuses plugins in the directories of another user.
       - env:
-          MINUTES: ${{ inputs.minutes || (github.event_name == 'schedule' && 300 || 90) }}
+          MINUTES: ${{ inputs.minutes || (github.event_name == 'schedule' && 300 || 150) }}
           SEED: ${{ inputs.seed || github.run_id }}
           STEPS: ${{ github.event.schedule == '17 9 * * 0' && 'build,soak' || '' }}
           ARM64: ${{ steps.arm64.outputs.path }}

@@ -51,10 +51,22 @@ final class GateTest {
         assertThat(run(root, "true", "--without build", 1)).contains("FAILED: 0 of");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            9 functions, 0 failed unexpectedly | 0  | 0 | 9 functions
+            9 functions, 1 failed unexpectedly | 1  | 1 | Not passed: e2e
+            needs Go                           | 77 | 1 | needs Go (not in --allow-skip)
+            """)
+    void endToEnd(String line, int status, int expected, String report, @TempDir Path root) throws Exception {
+        script(root.resolve(".ci/install"), "true");
+        assertThat(run(root, "echo '" + line + "'; exit " + status, "e2e", expected))
+                .contains(report);
+    }
+
     private static String run(Path root, String script, String arguments, int status) throws Exception {
         script(root.resolve("mvnw"), script);
-        for (var command :
-                List.of("simulator/simulate", "process/pods", "process/soak", "platform/smoke", "wire/fuzz")) {
+        for (var command : List.of(
+                "e2e/run", "simulator/simulate", "process/pods", "process/soak", "platform/smoke", "wire/fuzz")) {
             script(root.resolve("itests").resolve(command), script);
         }
         var gate = Files.copy(BuiltBundle.ROOT.resolve("itests/gate"), root.resolve("itests/gate"));
