@@ -73,7 +73,7 @@ final class BackupTrial {
                 .with(Scenario.SNAPSHOT_COUNT, SNAPSHOT_COUNT)
                 .with(Scenario.CATCH_UP_ENTRIES, 5)
                 .with(Scenario.SCRUB_INTERVAL, Duration.ZERO)
-                .with(Scenario.BATCH_INTERVAL, Duration.ZERO)
+                .with(Scenario.BATCH_INTERVAL, Duration.ofMillis(100))
                 .with(Scenario.PRE_VOTE, true)
                 .with(Scenario.STRICT_RECONFIG, false)
                 .with(Scenario.QUOTA_BYTES, 0)

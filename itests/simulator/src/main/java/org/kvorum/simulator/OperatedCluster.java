@@ -104,7 +104,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
                 .with(Scenario.MEMBERS, 3)
                 .with(Scenario.DURABLE_ENGINE, true)
                 .with(Scenario.SEGMENT_BYTES, 32 << 10)
-                .with(Scenario.BATCH_INTERVAL, Duration.ZERO)
+                .with(Scenario.BATCH_INTERVAL, Duration.ofMillis(100))
                 .with(Scenario.SCRUB_INTERVAL, Duration.ZERO)
                 .with(Scenario.HINT_INTERVAL_BYTES, 0)
                 .with(Scenario.PRE_VOTE, true)

@@ -72,7 +72,7 @@ public final class Scenario {
     static final Choice<Integer> SNAPSHOT_COUNT = oneOf("snapshot count", 15, 40, 120, 10_000);
     static final Choice<Integer> CATCH_UP_ENTRIES = oneOf("catch-up entries", 1, 5, 30);
     static final Choice<Integer> SEGMENT_BYTES = oneOf("segment bytes", 8 << 10, 32 << 10, 128 << 10);
-    static final Choice<Duration> BATCH_INTERVAL = millis("batch interval", 5, 0, 2000);
+    static final Choice<Duration> BATCH_INTERVAL = millis("batch interval", 5, 100, 2000);
     static final Choice<Duration> SCRUB_INTERVAL = millis("scrub interval", 0, 1000, 5000);
     static final Choice<Integer> HINT_INTERVAL_BYTES = oneOf("hint interval bytes", 0, 1, 1, 3000);
     static final Choice<Boolean> PRE_VOTE = chance("pre-vote", 0.8);

@@ -92,7 +92,7 @@ public final class Setting<T> {
             MEMBER,
             "backend-batch-interval",
             Duration.ZERO,
-            "Maximum time before a backend transaction is committed; 0 for 2s, or earlier after 2 MiB.");
+            "Maximum time before a backend transaction is committed; 0 for 100ms.");
     public static final Setting<Long> BACKEND_BATCH_LIMIT = number(
             MEMBER,
             "backend-batch-limit",

@@ -23,7 +23,6 @@ final class Buffer {
     private final AtomicInteger writesBehind = new AtomicInteger();
     private volatile @Nullable AppliedPosition applied;
     private int sequenceApplied;
-    private long writtenBytes;
 
     /** By the sequence number of their last record. */
     private final ConcurrentSkipListMap<Integer, GeneratedRecords> generated = new ConcurrentSkipListMap<>();
@@ -56,18 +55,6 @@ final class Buffer {
         return writes() == 0 && applied == null;
     }
 
-    /**
-     * Returns whether the buffer has only single writes of keys and leases, with fewer bytes than this. Writer only.
-     */
-    boolean canWait(long bytesMax) {
-        for (var buffer : buckets) {
-            if (!buffer.bucket().equals(Bucket.KEY) && !buffer.bucket().equals(Bucket.LEASE)) {
-                return false;
-            }
-        }
-        return writtenBytes < bytesMax && behind.isEmpty() && generated.isEmpty();
-    }
-
     /** Returns whether the buffer contains only complete log entries. */
     boolean atBoundary() {
         return sequence.getPlain() == sequenceApplied;
@@ -93,7 +80,6 @@ final class Buffer {
             buffer = add(bucket);
         }
         buffer.write(key, value, number);
-        writtenBytes += SizeEstimate.recordBytes(key.length(), value.length());
         sequence.setRelease(number);
     }
 

@@ -30,9 +30,6 @@ final class WriteBuffers {
 
     private boolean commitWanted;
     private boolean timerSet;
-
-    /** The intervals for which the active buffer has waited. */
-    private int intervals;
     /** Whether the writes come from a log, so that a commit must not contain a part of an entry. */
     private boolean logKnown;
 
@@ -136,12 +133,7 @@ final class WriteBuffers {
 
     private synchronized void intervalPassed() {
         timerSet = false;
-        if (closed || state.active().isEmpty()) {
-            return;
-        }
-        if (++intervals < BackendOptions.CHECKPOINT_INTERVALS && state.active().canWait(options.checkpointBytes())) {
-            written(state.active());
-        } else {
+        if (!closed && !state.active().isEmpty()) {
             commitWanted = true;
             sealIfWanted();
         }
@@ -163,7 +155,6 @@ final class WriteBuffers {
     }
 
     private void seal() {
-        intervals = 0;
         commitWanted = false;
         divisionAllowed = false;
         var sealed = state.active();

@@ -12,8 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.BucketSize;
 import org.kvorum.api.storage.DatabaseSize;
@@ -89,21 +87,6 @@ final class BufferedBackendTest {
         loop.letTimePass();
         loop.runAll();
         assertThat(stored(1)).isEqualTo("one");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"key, 10, 20", "lease, 10, 20", "key, 1000, 1", "lease, 1000, 1", "members, 10, 1", "auth, 10, 1"})
-    void onlySmallWritesOfKeysAndLeasesWaitForACheckpoint(String bucket, int bytes, int intervals) {
-        backend = new BufferedBackend(store, true, new BackendOptions(Duration.ofMillis(100), 10, 1000), loop);
-        for (int round = 1; round <= 2; round++) {
-            backend.put(new Bucket(bucket), key(round), Bytes.wrap(new byte[bytes]));
-            for (int i = 0; i < intervals; i++) {
-                assertThat(backend.pendingWrites()).isOne();
-                loop.letTimePass();
-                loop.runAll();
-            }
-            assertThat(backend.pendingWrites()).isZero();
-        }
     }
 
     @Test

@@ -58,9 +58,13 @@ public final class Small {
     /** Starts the cluster, adds the rows of a case to the table, and kills the cluster. */
     static void run(Case measured, Cluster plain, Measurements table, Narrator narrator)
             throws IOException, InterruptedException {
-        boolean repair = measured == Case.IDLE && plain.kind().name().equals(ServerKind.KVORUM);
+        List<String> flags = switch (measured) {
+            case IDLE -> List.of("--auto-repair");
+            case WRITES, WRITER -> List.of("--backend-batch-interval=2s");
+            default -> List.of();
+        };
         PeerDelay.use(measured == Case.OVERLAP ? ROUND_TRIP : Duration.ZERO);
-        try (Cluster cluster = plain.with(repair ? List.of("--auto-repair") : List.of())) {
+        try (Cluster cluster = plain.with(plain.kind().name().equals(ServerKind.KVORUM) ? flags : List.of())) {
             cluster.start();
             cluster.awaitReady();
             Small small = new Small(cluster, table, narrator);

@@ -243,7 +243,7 @@ public final class LogWriter {
 
     /**
      * {@code --force-new-cluster} discards the entries after the commit index. So that index must survive a power
-     * failure without waiting for the next checkpoint of the store.
+     * failure without waiting for the next commit of the store.
      */
     private void syncLater(long syncsBefore) {
         loop.schedule(SYNC_DELAY, () -> {

@@ -45,8 +45,6 @@ public final class ServerSettings {
     /** Enough for 128 reads whose pairs are all in memory. */
     private static final long TXN_RESPONSE_BYTES_MIN = 9 * MIB;
 
-    private static final long CHECKPOINT_BYTES_MAX = 2 << 20;
-
     private static final int BCRYPT_COST_MIN = 4;
     private static final int BCRYPT_COST_MAX = 31;
 
@@ -134,12 +132,9 @@ public final class ServerSettings {
     public BackendOptions backend() {
         var interval = get(Setting.BACKEND_BATCH_INTERVAL);
         int limit = count(Setting.BACKEND_BATCH_LIMIT);
-        // The size of buffered records is an estimate, whose error must be small compared with the quota.
-        long checkpointBytes = Math.min(CHECKPOINT_BYTES_MAX, quotaBytes() < 0 ? Long.MAX_VALUE : quotaBytes() / 256);
         return new BackendOptions(
                 interval.isZero() ? BackendOptions.DEFAULT.batchInterval() : interval,
-                limit <= 0 ? BackendOptions.DEFAULT.batchLimit() : limit,
-                interval.isZero() ? checkpointBytes : 0);
+                limit <= 0 ? BackendOptions.DEFAULT.batchLimit() : limit);
     }
 
     public KvOptions store(MemoryBudget memory, Hints hints) {

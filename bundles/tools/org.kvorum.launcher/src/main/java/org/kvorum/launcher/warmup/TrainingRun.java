@@ -87,8 +87,6 @@ public final class TrainingRun implements LifecycleListener {
         flags.put(Setting.AUTO_TLS.flag(), String.valueOf(clientUrl.getScheme().equals("https")));
         flags.put(
                 Setting.PEER_AUTO_TLS.flag(), String.valueOf(peerUrl.getScheme().equals("https")));
-        // commit as often as under load, so that the methods of a commit count as hot
-        flags.put(Setting.BACKEND_BATCH_INTERVAL.flag(), "100ms");
         // an election on a busy machine would make requests fail
         flags.put(Setting.ELECTION_TIMEOUT.flag(), "5000");
         return flags;

@@ -65,7 +65,6 @@ final class ConsoleTest {
                 "--backup-to=file://" + backup,
                 "--backup-verify-interval=1h",
                 "--max-txn-ops=200",
-                "--backend-batch-interval=100ms",
                 "--leader-placement=false",
                 MemberProcess.failPointsFlag(directory));
     }
