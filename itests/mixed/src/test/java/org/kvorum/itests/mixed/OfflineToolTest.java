@@ -73,6 +73,29 @@ class OfflineToolTest {
         }
     }
 
+    /** bbolt's lock does not conflict with ours, so etcdutl cannot refuse as it does beside etcd. */
+    @Test
+    void memberStopsWhenEtcdutlReplacesItsDatabaseAndLosesNothing() throws Exception {
+        try (var cluster = MixedCluster.found(directory, List.of(Kind.KVORUM))) {
+            var member = cluster.first(Kind.KVORUM);
+            var data = directory.resolve(member.name()).resolve("data");
+            etcdctl(member, "put before 1");
+            // Nothing is left to commit afterwards.
+            etcdctl(member, "defrag");
+
+            succeed(etcdutl, "defrag --data-dir " + data);
+            // A write of the member itself may have stopped it already.
+            var put = run(
+                    Kind.ETCD.tool("etcdctl"),
+                    "--dial-timeout=1m --command-timeout=1m --endpoints " + member.clientUrl() + " put after 2");
+
+            assertThat(member.awaitEnd()).isOne();
+            assertThat(member.logged("db was replaced by another program")).isPositive();
+            member.restart();
+            assertThat(etcdctl(member, "get a z --print-value-only")).endsWith(put.code() == 0 ? "2\n1\n" : "1\n");
+        }
+    }
+
     /** Scripts and the tests of etcd match these lines. */
     @Test
     void logsWhatEtcdutlLogs() throws Exception {

@@ -23,6 +23,9 @@ public interface DiskFile extends Closeable {
     /** Returns the size in bytes. */
     long size() throws IOException;
 
-    /** Makes all written data durable (fdatasync: the size too, other metadata not necessarily). */
+    /**
+     * Makes all written data durable (fdatasync: the size too, other metadata not necessarily). Fails if the file is
+     * {@linkplain Disk#lock locked}, and another program has replaced it or one of its directories.
+     */
     void sync() throws IOException;
 }

@@ -58,6 +58,7 @@ final class ChannelFile implements DiskFile {
             channel.force(false);
             return 0;
         });
+        disk.requireNotReplaced(identity);
     }
 
     @Override

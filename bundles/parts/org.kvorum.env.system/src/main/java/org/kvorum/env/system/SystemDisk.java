@@ -32,6 +32,9 @@ import org.kvorum.text.PortableFiles;
  *
  * <p>POSIX releases a process's lock on a file as soon as the process closes <em>any</em> of its handles of that file.
  * So the handles of a locked file stay open until the lock is released. On Windows, a lock belongs to its handle.
+ *
+ * <p>A lock does not keep another program from replacing the file, and bbolt's tools do not even see it. Writes to the
+ * old file would then be lost, so its next sync fails.
  */
 final class SystemDisk implements Disk {
 
@@ -40,6 +43,9 @@ final class SystemDisk implements Disk {
      * not change when the file is renamed. Guarded by itself.
      */
     private final Map<Object, List<FileChannel>> locks = new HashMap<>();
+
+    /** The identities of the locked files by their paths, unless this disk has replaced them. Guarded by the locks. */
+    private final Map<Path, Object> names = new HashMap<>();
 
     @Override
     public boolean exists(Path path) throws IOException {
@@ -135,12 +141,58 @@ final class SystemDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
+        Object moved;
+        synchronized (locks) {
+            moved = names.remove(name(from));
+            names.keySet().removeIf(path -> path.startsWith(name(from)) || path.equals(name(to)));
+        }
         PortableFiles.rename(from, to);
+        synchronized (locks) {
+            if (locks.containsKey(moved)) {
+                names.put(name(to), moved);
+            }
+        }
     }
 
     @Override
     public void delete(Path path) throws IOException {
+        synchronized (locks) {
+            names.remove(name(path));
+        }
         Files.deleteIfExists(path);
+    }
+
+    private static Path name(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    /** Fails if the file is locked, and its path now leads to another file. A missing file is not a replaced one. */
+    void requireNotReplaced(Object identity) throws IOException {
+        var path = nameOf(identity);
+        if (path.isEmpty()) {
+            return;
+        }
+        Object found;
+        try {
+            found = identity(path.get());
+        } catch (FileSystemException unknown) {
+            // The member's watchdog reports missing and inaccessible files.
+            return;
+        }
+        // This disk may have replaced it meanwhile.
+        if (!found.equals(identity) && nameOf(identity).equals(path)) {
+            throw new IOException(path.get() + " was replaced by another program, such as 'etcdutl defrag', while it"
+                    + " was in use; restart the member, and run such tools only while it is stopped");
+        }
+    }
+
+    private Optional<Path> nameOf(Object identity) {
+        synchronized (locks) {
+            return names.entrySet().stream()
+                    .filter(entry -> entry.getValue().equals(identity))
+                    .map(Map.Entry::getKey)
+                    .findFirst();
+        }
     }
 
     @Override
@@ -197,6 +249,7 @@ final class SystemDisk implements Disk {
             var identity = identity(file);
             var handles = new ArrayList<>(List.of(channel));
             locks.put(identity, handles);
+            names.put(name(file), identity);
             return () -> unlock(identity, handles);
         }
     }
@@ -204,6 +257,7 @@ final class SystemDisk implements Disk {
     private void unlock(Object identity, List<FileChannel> handles) throws IOException {
         synchronized (locks) {
             if (locks.remove(identity, handles)) {
+                names.values().remove(identity);
                 for (var channel : handles) {
                     channel.close();
                 }

@@ -14,9 +14,12 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,46 @@ final class SystemDiskTest {
             assertThat(file.read(buffer, 4)).isEqualTo(4);
             assertThat(new String(buffer.array(), 0, 4, UTF_8)).isEqualTo("\0log");
             assertThat(file.read(buffer, 8)).isEqualTo(-1);
+        }
+    }
+
+    /** Random sequences of own renames, which must not matter, and at the end a replacement by another program. */
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "an open file cannot be replaced")
+    void syncFailsOnlyAfterAnotherProgramHasReplacedALockedFile() throws Exception {
+        var random = new Random(1);
+        for (int round = 0; round < 40; round++) {
+            var parent = Files.createDirectory(dir.resolve("d" + round));
+            var path = parent.resolve("db");
+            var locks = new ArrayList<>(List.of(disk.lock(path)));
+            var files = new ArrayList<>(List.of(disk.openForWriting(path)));
+            for (int step = random.nextInt(4); 0 < step; step--) {
+                var other = parent.resolve("db" + step);
+                if (random.nextBoolean()) {
+                    disk.rename(path, other);
+                    Files.createFile(path);
+                    path = other;
+                } else {
+                    locks.add(disk.lock(other));
+                    files.add(disk.openForWriting(other));
+                    disk.rename(other, path);
+                }
+                for (var file : files) {
+                    file.sync();
+                }
+            }
+
+            if (random.nextBoolean()) {
+                Files.move(parent, dir.resolve("moved" + round));
+                Files.createDirectory(parent);
+            }
+            Files.move(Files.createFile(parent.resolve("copy")), path, StandardCopyOption.ATOMIC_MOVE);
+
+            assertThatThrownBy(files.get(files.size() - 1)::sync).hasMessageContaining(path + " was replaced");
+            locks.addAll(files);
+            for (var each : locks) {
+                each.close();
+            }
         }
     }
 
