@@ -199,7 +199,7 @@ public final class Snapshots {
     }
 
     private boolean isDue(long index) {
-        if (index - lastIndex < options.get(Setting.SNAPSHOT_COUNT) && bytes < memory.part(Share.LOG)) {
+        if (index - lastIndex <= options.get(Setting.SNAPSHOT_COUNT) && bytes < memory.part(Share.LOG)) {
             return false;
         }
         // A backend snapshot contains all data, even if little has changed: write it only after enough new log entries.
