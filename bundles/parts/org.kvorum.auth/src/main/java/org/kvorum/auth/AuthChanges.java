@@ -74,7 +74,8 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         }
         var selected = tokens.find();
         if (selected != null) {
-            selected.register(login.name(), login.seed(), index);
+            // All tokens of a user share its name, which may be long.
+            selected.register(user.name(), login.seed(), index);
         }
         return null;
     }

@@ -2,6 +2,8 @@
 package org.kvorum.auth;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +17,9 @@ final class SimpleTokens implements Tokens {
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private static final int SEED_LENGTH = 16;
+
+    /** About 8 MiB. */
+    private static final int TOKENS_MAX = 50_000;
 
     private final long ttlNanos;
     private final Ticker ticker;
@@ -57,7 +62,25 @@ final class SimpleTokens implements Tokens {
             sweptNanos = now;
             logins.values().removeIf(login -> login.endNanos - now < 0);
         }
+        if (TOKENS_MAX <= logins.size()) {
+            evict(now);
+        }
         logins.put(token(seed, index), new Login(new Identity(username, 0), now + ttlNanos));
+    }
+
+    /** Drops an eighth of the tokens: the least recently used ones of the users that have the most. */
+    private void evict(long now) {
+        record Ranked(String token, String user, long rank) {}
+        var byRank = Comparator.comparingLong(Ranked::rank);
+        var counts = new HashMap<String, Long>();
+        logins.entrySet().stream()
+                .map(login -> new Ranked(
+                        login.getKey(), login.getValue().identity.username(), now - login.getValue().endNanos))
+                .sorted(byRank)
+                .map(login -> new Ranked(login.token, login.user, counts.merge(login.user, 1L, Long::sum)))
+                .sorted(byRank)
+                .skip(TOKENS_MAX - TOKENS_MAX / 8)
+                .forEach(login -> logins.remove(login.token));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.AuthOptions;
@@ -261,6 +262,36 @@ final class BackendAuthStoreTest {
         assertThat(store.identify(token + "1", "bob").kind()).isEqualTo(Caller.Kind.REJECTED);
         assertThat(store.identify("", "bob")).isEqualTo(Caller.user("bob", store.revision(), ""));
         assertThat(store.identify("", "").kind()).isEqualTo(Caller.Kind.UNKNOWN);
+    }
+
+    @Test
+    void aFloodOfLoginsEndsOnlyIdleTokensOfTheSameUser() {
+        alice();
+        addUser("eve");
+        var others = Stream.generate(() -> logIn("alice")).limit(1000).toList();
+        var used = logIn("eve");
+        var flood = new ArrayList<String>();
+        for (int i = 0; i < 70_000; i++) {
+            flood.add(logIn("eve"));
+            if (i % 1000 == 0) {
+                simulation.runFor(Duration.ofMillis(1));
+                assertThat(userOf(used)).contains("eve");
+            }
+            assertThat(store.knows(flood.get(i))).isTrue();
+        }
+
+        assertThat(flood.stream().filter(store::knows).count()).isBetween(40_000L, 50_000L);
+        assertThat(others).allMatch(token -> userOf(token).isPresent());
+        assertThat(userOf(logIn("root"))).contains("root");
+    }
+
+    @Test
+    void theTokensOfAUserShareItsName() {
+        alice();
+        var first = logIn(Bytes.utf8("alice").toStringUtf8());
+        var second = logIn(Bytes.utf8("alice").toStringUtf8());
+
+        assertThat(userOf(first).orElseThrow()).isSameAs(userOf(second).orElseThrow());
     }
 
     @Test
