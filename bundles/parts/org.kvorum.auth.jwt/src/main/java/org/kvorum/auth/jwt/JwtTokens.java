@@ -10,6 +10,7 @@ import java.util.Date;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.spi.PluginContext;
 import org.kvorum.spi.auth.Tokens;
@@ -23,7 +24,9 @@ final class JwtTokens implements Tokens {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** A signature takes up to 0.3 ms to verify, so the last tokens are remembered. */
-    private static final int KNOWN_MAX = 10_000;
+    private static final int KNOWN_BYTES_MAX = 8 << 20;
+
+    private static final int ENTRY_BYTES = 256;
 
     private final FileBacked<JwtKeys> files;
     private final Duration ttl;
@@ -32,9 +35,9 @@ final class JwtTokens implements Tokens {
     private volatile Verified verified;
 
     /** Keys, and the tokens that they have verified. */
-    private record Verified(JwtKeys keys, Map<String, Known> tokens) {
+    private record Verified(JwtKeys keys, Map<String, Known> tokens, AtomicLong bytes) {
         Verified(JwtKeys keys) {
-            this(keys, new ConcurrentHashMap<>());
+            this(keys, new ConcurrentHashMap<>(), new AtomicLong());
         }
     }
 
@@ -87,7 +90,9 @@ final class JwtTokens implements Tokens {
             if (known == null) {
                 return Optional.empty();
             }
-            if (KNOWN_MAX <= current.tokens.size()) {
+            // The user name is shorter than the token.
+            if (KNOWN_BYTES_MAX < current.bytes.addAndGet(ENTRY_BYTES + 2L * token.length())) {
+                current.bytes.set(0);
                 current.tokens.clear();
             }
             current.tokens.put(token, known);

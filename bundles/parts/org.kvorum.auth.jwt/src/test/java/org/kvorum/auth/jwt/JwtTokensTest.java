@@ -142,6 +142,21 @@ final class JwtTokensTest {
     }
 
     @Test
+    void fewLongTokensAreCached() throws Exception {
+        var file = Files.writeString(directory.resolve("secret"), "secret");
+        try (var tokens = open("HS256", Map.of("priv-key", file))) {
+            var token = tokens.issue("alice", 7, "", 0);
+            var cached = tokens.verify(token).orElseThrow();
+            assertThat(tokens.verify(token)).containsSame(cached);
+            for (int i = 0; i < 1000; i++) {
+                assertThat(tokens.verify(tokens.issue("e".repeat(4096) + i, 7, "", 0)))
+                        .isPresent();
+            }
+            assertThat(tokens.verify(token).orElseThrow()).isEqualTo(cached).isNotSameAs(cached);
+        }
+    }
+
+    @Test
     void aTokenEnds() throws Exception {
         var file = Files.writeString(directory.resolve("secret"), "secret");
         try (var tokens = open("HS256", Map.of("priv-key", file))) {
