@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
@@ -19,11 +20,13 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.concurrent.Futures;
@@ -40,6 +43,7 @@ import org.kvorum.sockets.UnexpectedErrors;
 /** {@code etcdserverpb.Lease}. */
 public final class LeaseService extends MemberRpcService {
     private static final int LEASE_BYTES = 16;
+    private static final int WHOLE_BYTES_MAX = 64 * 1024;
 
     /** The most renewals that run beside the first one of their stream, including those of canceled streams. */
     private static final int PIPELINED_MAX = 8192;
@@ -90,27 +94,33 @@ public final class LeaseService extends MemberRpcService {
     private void timeToLive(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(LeaseTimeToLiveRequest.ID_FIELD_NUMBER, message);
         boolean keys = WireReader.findNumber(LeaseTimeToLiveRequest.KEYS_FIELD_NUMBER, message) != 0;
-        UnaryReplies.respond(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
-            var out = begin(4 * LEASE_BYTES)
-                    .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
-                    .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
-                    .varint(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, lease.grantedTtlSeconds());
-            lease.keys().forEach(key -> out.bytesPresent(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, key));
-            return out.toBytes();
-        });
+        respond(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> new RepeatedField(
+                        LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, lease.keys().size(), lease.keys()::get)
+                .after(begin(4 * LEASE_BYTES)
+                        .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
+                        .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
+                        .varint(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, lease.grantedTtlSeconds())
+                        .toBytes()));
     }
 
     private void leases(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.respond(member.leases().leaseIds(context.caller()), reply, ids -> {
-            var out = begin(ids.size() * LEASE_BYTES);
-            for (long id : ids) {
-                out.message(
-                        LeaseLeasesResponse.LEASES_FIELD_NUMBER,
-                        lease -> lease.varint(LeaseStatus.ID_FIELD_NUMBER, id));
-            }
-            return out.toBytes();
+        respond(member.leases().leaseIds(context.caller()), reply, boxed -> {
+            var ids = boxed.stream().mapToLong(id -> id).toArray();
+            return new RepeatedField(
+                            LeaseLeasesResponse.LEASES_FIELD_NUMBER, ids.length, i -> new WireWriter(LEASE_BYTES)
+                                    .varint(LeaseStatus.ID_FIELD_NUMBER, ids[i])
+                                    .toBytes())
+                    .after(begin(0).toBytes());
         });
+    }
+
+    private static <T> void respond(CompletableFuture<T> result, UnaryReply reply, Function<T, LargeMessage> encoder) {
+        UnaryReplies.respond(
+                result.thenApply(encoder),
+                reply,
+                response -> response.length() > WHOLE_BYTES_MAX ? response : null,
+                LargeMessage::gather);
     }
 
     /** A renewal that has begun, and the memory that is counted for it. */
