@@ -7,13 +7,19 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.LeaseGrantRequest;
+import org.kvorum.command.PutRequest;
 import org.kvorum.server.start.MemberParts;
 
 /** Leases across changes of the leader, which counts their time. */
@@ -24,6 +30,7 @@ final class LeaseLeadershipTest {
 
     private final CountDownLatch promoting = new CountDownLatch(1);
     private final CountDownLatch demoted = new CountDownLatch(1);
+    private final Set<String> listers = ConcurrentHashMap.newKeySet();
     private volatile boolean slow;
 
     @Test
@@ -48,6 +55,32 @@ final class LeaseLeadershipTest {
         }
     }
 
+    /** The response of the leader would be in the heap of both members, once for each request. */
+    @Test
+    void aFollowerListsTheCurrentKeysOfALeaseWithoutTheLeader() throws Exception {
+        try (var cluster = new LocalCluster(directory).with(this::withSlowPromotion)) {
+            cluster.found("a", "b", "c");
+            var leader = cluster.leader();
+            var leases = cluster.follower().leases();
+            LocalCluster.get(leader.propose(new LeaseGrantRequest(3600, 1), Caller.process()));
+            var keys = new ArrayList<Bytes>();
+            for (int i = 0; i < 10; i++) {
+                keys.add(Bytes.utf8("key" + i));
+                var put = new PutRequest(keys.get(i), Bytes.EMPTY, 1, false, false, false);
+                LocalCluster.get(leader.propose(put, Caller.process()));
+
+                var lease = LocalCluster.get(leases.leaseTimeToLive(1, true, Caller.process()));
+
+                assertThat(lease.keys()).isEqualTo(keys);
+                assertThat(lease.remainingSeconds()).isBetween(1L, 3610L);
+            }
+            assertThat(listers).containsExactly(leases.lessor().toString());
+            assertThat(LocalCluster.get(leases.leaseTimeToLive(2, true, Caller.process()))
+                            .remainingSeconds())
+                    .isEqualTo(-1);
+        }
+    }
+
     /** Delays the promotion of a lessor until the member has lost the leadership. */
     private MemberParts withSlowPromotion(MemberParts parts) {
         LessorFactory slowed = (backend, options, ticker, random) -> {
@@ -61,6 +94,9 @@ final class LeaseLeadershipTest {
     }
 
     private Object call(Lessor lessor, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("lookup") && arguments[1].equals(true)) {
+            listers.add(lessor.toString());
+        }
         boolean promotion = slow && method.getName().equals("promote");
         if (promotion) {
             promoting.countDown();

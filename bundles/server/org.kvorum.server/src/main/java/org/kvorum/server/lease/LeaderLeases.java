@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
@@ -95,10 +96,20 @@ public final class LeaderLeases {
         failPoints.reach(FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE);
         return ask(
                         () -> timeToLiveHere(id, withKeys),
-                        leader -> leader.timeToLive(id, withKeys, withKeys ? reads : loop))
+                        leader -> withKeys ? leader.timeToLive(id).thenCompose(this::addKeys) : leader.timeToLive(id))
                 .thenApply(reply -> reply instanceof PeerLeaseResponse.Alive alive
                         ? new Lessor.LeaseInfo(id, alive.grantedSeconds(), alive.remainingSeconds(), alive.keys())
                         : new Lessor.LeaseInfo(id, 0, -1, List.of()));
+    }
+
+    /** Adds the keys from a linearizable read. Those of the leader would be copied into the heap of both members. */
+    private CompletionStage<PeerLeaseResponse> addKeys(PeerLeaseResponse reply) {
+        if (!(reply instanceof PeerLeaseResponse.Alive alive)) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        return barriers.allApplied()
+                .get()
+                .thenApplyAsync(applied -> find(alive.leaseId(), true, lease -> alive.remainingSeconds()), reads);
     }
 
     /** Renews a lease if this member is the leader. */
@@ -139,9 +150,13 @@ public final class LeaderLeases {
         if (!lessor.isPrimary()) {
             throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
         }
+        return find(id, withKeys, Lessor.LeaseInfo::remainingSeconds);
+    }
+
+    private PeerLeaseResponse find(long id, boolean withKeys, ToLongFunction<Lessor.LeaseInfo> remaining) {
         return lessor.lookup(id, withKeys)
                 .<PeerLeaseResponse>map(lease -> new PeerLeaseResponse.Alive(
-                        id, lease.remainingSeconds(), lease.grantedTtlSeconds(), lease.keys()))
+                        id, remaining.applyAsLong(lease), lease.grantedTtlSeconds(), lease.keys()))
                 .orElseGet(PeerLeaseResponse.NotFound::new);
     }
 

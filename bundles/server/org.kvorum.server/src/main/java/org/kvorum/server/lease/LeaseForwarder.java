@@ -10,7 +10,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
@@ -76,22 +75,9 @@ final class LeaseForwarder {
         return add(renewals, id, () -> client.renewLease(urls, id, TIMEOUT));
     }
 
-    /** The response is handled on {@code executor}. The request counts as sent until then, which bounds the memory. */
-    CompletionStage<PeerLeaseResponse> timeToLive(long id, boolean withKeys, Executor executor) {
-        var response = new CompletableFuture<PeerLeaseResponse>();
-        var handled = add(singles, id, () -> client.leaseTimeToLive(urls, id, withKeys, TIMEOUT)
-                .thenApplyAsync(
-                        reply -> {
-                            response.complete(reply);
-                            return reply;
-                        },
-                        executor));
-        var unused = handled.whenComplete((reply, failure) -> {
-            if (failure != null) {
-                response.completeExceptionally(failure);
-            }
-        });
-        return response;
+    /** Looks up a lease, without its keys. */
+    CompletionStage<PeerLeaseResponse> timeToLive(long id) {
+        return add(singles, id, () -> client.leaseTimeToLive(urls, id, false, TIMEOUT));
     }
 
     private CompletionStage<PeerLeaseResponse> add(

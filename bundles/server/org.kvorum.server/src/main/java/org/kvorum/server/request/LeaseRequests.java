@@ -60,8 +60,7 @@ public record LeaseRequests(
     private List<Long> readableIds(Caller caller) {
         var ids = lessor.leases();
         if (permissions.auth().checkRoot(caller) != null) {
-            var touches = ids.stream().flatMap(id -> KeyAccess.ofLease(KeyAccess.Kind.READ, id).stream());
-            Reads.require(permissions.check(touches.toList(), caller));
+            ids.forEach(id -> Reads.require(permissions.check(KeyAccess.ofLease(KeyAccess.Kind.READ, id), caller)));
         }
         return ids;
     }
