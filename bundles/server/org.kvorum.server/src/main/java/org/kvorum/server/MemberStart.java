@@ -174,8 +174,8 @@ public final class MemberStart implements StartedMember {
                 var empty = new EmptyMember(parts, new ServerSettings(config), loop);
                 await(
                         new State.Querying(empty),
-                        CompletableFuture.supplyAsync(this::initialMembers, loop)
-                                .thenCompose(found -> found)
+                        CompletableFuture.completedFuture(null)
+                                .thenComposeAsync(begun -> initialMembers(), loop)
                                 .thenComposeAsync(empty::identify, loop));
             }
         }

@@ -58,11 +58,12 @@ public final class Small {
     /** Starts the cluster, adds the rows of a case to the table, and kills the cluster. */
     static void run(Case measured, Cluster plain, Measurements table, Narrator narrator)
             throws IOException, InterruptedException {
-        List<String> flags = switch (measured) {
-            case IDLE -> List.of("--auto-repair");
-            case WRITES, WRITER -> List.of("--backend-batch-interval=2s");
-            default -> List.of();
-        };
+        List<String> flags =
+                switch (measured) {
+                    case IDLE -> List.of("--auto-repair");
+                    case WRITES, WRITER -> List.of("--backend-batch-interval=2s");
+                    default -> List.of();
+                };
         PeerDelay.use(measured == Case.OVERLAP ? ROUND_TRIP : Duration.ZERO);
         try (Cluster cluster = plain.with(plain.kind().name().equals(ServerKind.KVORUM) ? flags : List.of())) {
             cluster.start();

@@ -25,7 +25,7 @@ public interface DiskFile extends Closeable {
 
     /**
      * Makes all written data durable (fdatasync: the size too, other metadata not necessarily). Fails if the file is
-     * {@linkplain Disk#lock locked}, and another program has replaced it or one of its directories.
+     * {@linkplain Disk#lock locked}, and another program has put another file at its path.
      */
     void sync() throws IOException;
 }
