@@ -174,7 +174,7 @@ public final class ServerSettings {
     public Duration newSoleVoterDelay() {
         return get(Setting.LISTEN_PEER_URLS).isEmpty()
                 ? Duration.ZERO
-                : electionTimeout().dividedBy(2).plus(heartbeat());
+                : Duration.ofMillis(get(Setting.ELECTION_TIMEOUT) / 2 + get(Setting.HEARTBEAT_INTERVAL));
     }
 
     /**
