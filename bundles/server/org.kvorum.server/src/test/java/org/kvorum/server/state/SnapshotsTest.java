@@ -152,7 +152,7 @@ final class SnapshotsTest {
                 files(new XodusEngine()),
                 new BrokenView(),
                 Stub.of(Wal.class, Map.of()),
-                new MemberSettings(Map.of("snapshot-catchup-entries", "5", "snapshot-count", "4")),
+                new MemberSettings(Map.of("snapshot-catchup-entries", "5", "snapshot-count", "3")),
                 5,
                 keptFrom::complete);
         applyLoop.execute(() -> snapshots.applied(9, 1, bytes));
