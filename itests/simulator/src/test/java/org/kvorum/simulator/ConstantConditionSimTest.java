@@ -97,7 +97,8 @@ final class ConstantConditionSimTest {
             cluster.network().heal();
             for (var machine : cluster.machines()) {
                 if (seed % 2 == 0) {
-                    machine.disk().slow(machine == leader ? 250 : 1);
+                    // A leader whose log makes no progress for an election timeout leaves outside of the budget.
+                    machine.disk().slow(machine == leader ? 200 : 1);
                 } else {
                     cluster.network().losePackets(leader.name(), machine.name(), 0.15);
                 }
