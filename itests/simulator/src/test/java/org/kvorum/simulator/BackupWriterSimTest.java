@@ -438,7 +438,10 @@ final class BackupWriterSimTest {
         cluster.machines().get(2).setCorrupt(true);
         assertThat(cluster.machines().get(2).start()).isEmpty();
         pass(90);
-        assertThat(cluster.members()).hasSize(2).allSatisfy(member -> {
+        var old = cluster.members().get(2);
+        assertThat(old.clusterId()).isEqualTo(clusterId);
+        assertThat(old.leader()).isZero();
+        assertThat(cluster.members().subList(0, 2)).allSatisfy(member -> {
             assertThat(member.clusterId()).isNotEqualTo(clusterId);
             assertThat(member.keys().revision()).isLessThan(accident);
             assertThat(problems(member)).isEmpty();
