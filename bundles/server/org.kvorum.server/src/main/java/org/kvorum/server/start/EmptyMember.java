@@ -30,6 +30,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A member without a WAL, which queries the other initial members before it bootstraps or joins a cluster. The checks
@@ -63,7 +64,7 @@ public final class EmptyMember implements RecoveringPeerHandler, AutoCloseable {
     // These fields belong to the loop.
     private @Nullable PeerClient client;
     private Set<MemberInfo> failedBefore = Set.of();
-    private Duration nextReminder = SLOW_PEER;
+    private Duration nextReminder = TIMEOUT;
 
     /** Has either the observation or the failure. */
     private record Response(
@@ -245,9 +246,11 @@ public final class EmptyMember implements RecoveringPeerHandler, AutoCloseable {
 
     private void remind(List<Response> unknown) {
         if (hasWaited(nextReminder)) {
+            // The initial members of a new cluster start at about the same time, and may be slow.
+            var level = nextReminder.equals(TIMEOUT) ? Level.INFO : Level.WARN;
             nextReminder = nextReminder.plus(REMINDER);
             for (var response : unknown) {
-                LOG.atWarn()
+                LOG.atLevel(level)
                         .addKeyValue(
                                 "reason",
                                 "cannot tell whether " + response.member().name()
