@@ -4,11 +4,15 @@ package org.kvorum.server;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.runtime.Watchdog;
+import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
 import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
@@ -29,6 +33,9 @@ final class FilesProbe implements Watchdog.Probe {
     private boolean storeWasMissing;
 
     private boolean denied;
+
+    /** The directories in use, by their user and path. The disk itself notices if a locked file is replaced. */
+    private final Map<List<Object>, Object> identities = new HashMap<>();
 
     FilesProbe(MemberRuntime runtime, WalFactory wals, StateFiles files) {
         this.runtime = runtime;
@@ -60,12 +67,25 @@ final class FilesProbe implements Watchdog.Probe {
             return;
         }
         var stores = files.stores();
-        boolean missing = files.engine().durable() && stores.paths().isEmpty();
+        boolean missing = files.isStoreMissing();
         if (missing && storeWasMissing) {
             lost(Corruption.Part.STORE, stores.place());
         }
         storeWasMissing = missing;
+        requireNotReplaced(wals, options.wal().walDirectory());
+        // A second store is still being filled, and may be created again.
+        var paths = stores.paths();
+        if (paths.size() == 1 && !paths.contains(EngineStores.databaseOfEtcd(options.ownDirectory()))) {
+            requireNotReplaced(stores, paths.get(0));
+        }
         disk.syncDirectory(options.memberDirectory());
+    }
+
+    private void requireNotReplaced(Object user, Path directory) throws IOException {
+        var found = runtime.environment().disk().identity(directory);
+        if (!found.equals(identities.computeIfAbsent(List.of(user, directory), first -> found))) {
+            runtime.fail(new IOException(directory + " was replaced while it was in use; restart the member"));
+        }
     }
 
     private void lost(Corruption.Part part, Path path) {

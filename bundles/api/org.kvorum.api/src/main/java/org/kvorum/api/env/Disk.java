@@ -66,6 +66,11 @@ public interface Disk {
         return OptionalLong.empty();
     }
 
+    /** Returns a value that differs when another file or directory has taken the path. */
+    default Object identity(Path path) throws IOException {
+        return path;
+    }
+
     /** Makes creations, renames and deletions in the directory durable. */
     void syncDirectory(Path directory) throws IOException;
 

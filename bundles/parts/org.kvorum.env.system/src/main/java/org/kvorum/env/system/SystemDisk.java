@@ -299,7 +299,8 @@ final class SystemDisk implements Disk {
         }
     }
 
-    private static Object identity(Path file) throws IOException {
+    @Override
+    public Object identity(Path file) throws IOException {
         var key = attributes(file).fileKey();
         return key == null ? file.toRealPath() : key;
     }

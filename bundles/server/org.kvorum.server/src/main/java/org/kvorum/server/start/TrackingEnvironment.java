@@ -160,6 +160,11 @@ public final class TrackingEnvironment implements Environment {
         }
 
         @Override
+        public Object identity(Path path) throws IOException {
+            return disk.identity(path);
+        }
+
+        @Override
         public boolean exists(Path path) throws IOException {
             return disk.exists(path);
         }

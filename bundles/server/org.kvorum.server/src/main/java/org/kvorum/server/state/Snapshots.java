@@ -159,7 +159,7 @@ public final class Snapshots {
 
     private void saveRecord(Snapshot snapshot, long keptFromMax, CompletableFuture<Void> taken) {
         long index = snapshot.index();
-        logWriter.saveSnapshot(snapshot, index, () -> {
+        logWriter.saveSnapshot(snapshot, releaseIndex(index), () -> {
             LOG.atInfo().addKeyValue("snapshot-index", index).log("saved snapshot to disk");
             context.stateSaved(index);
             loops.blocking().execute(() -> purgeSnapshots(index));
@@ -169,6 +169,16 @@ public final class Snapshots {
                 over(taken, null);
             });
         });
+    }
+
+    /** Keeps the log while the store may have been moved, because a copy that is put back needs it. */
+    private long releaseIndex(long index) {
+        try {
+            return files.isStoreMissing() ? 0 : index;
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("cannot find the store; keeping the WAL");
+            return 0;
+        }
     }
 
     /** Call this only after the record is durable: a restart cannot use a snapshot without a record. */

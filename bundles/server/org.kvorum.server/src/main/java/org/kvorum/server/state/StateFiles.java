@@ -76,6 +76,11 @@ public final class StateFiles {
         return stores;
     }
 
+    /** Returns whether a durable engine has no store on disk. */
+    public boolean isStoreMissing() throws IOException {
+        return engine().durable() && stores.paths().isEmpty();
+    }
+
     /** Returns the stores of any engine. */
     EngineStores storesOf(StorageEngine engine) {
         return storesOf.apply(engine);
