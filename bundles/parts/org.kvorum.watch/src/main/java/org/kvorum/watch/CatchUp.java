@@ -51,12 +51,12 @@ final class CatchUp {
 
     void pass(Collection<HubStream> laggards, long processed) {
         scheduled = false;
-        long round = hub.nextRound();
+        hub.nextRound();
         long compactRevision = store.compactRevision();
         var near = new ArrayList<Watcher>();
         var far = new ArrayList<Watcher>();
         for (var stream : List.copyOf(laggards)) {
-            if (stream.accepts(round)) {
+            if (stream.accepts()) {
                 for (var watcher : List.copyOf(stream.lagging())) {
                     if (watcher.nextRevision < compactRevision) {
                         stream.compacted(watcher, compactRevision);
@@ -141,7 +141,7 @@ final class CatchUp {
     }
 
     private void serve(List<Watcher> watchers, List<KvEvent> events, long last, long processed) {
-        long round = hub.nextRound();
+        hub.nextRound();
         var index = new WatcherIndex(random);
         watchers.forEach(index::add);
         matching.match(index, events);
@@ -149,7 +149,7 @@ final class CatchUp {
             watcher.bucket = null;
             long next = last + 1;
             if (watcher.selection != null) {
-                var delivery = watcher.stream.accepts(round) ? matching.take(watcher) : null;
+                var delivery = watcher.stream.accepts() ? matching.take(watcher) : null;
                 if (delivery == null) {
                     watcher.selection = null;
                     continue;

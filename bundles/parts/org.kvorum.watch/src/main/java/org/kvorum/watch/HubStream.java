@@ -22,9 +22,6 @@ import org.kvorum.concurrent.Cancellable;
 
 /** The watchers of one stream. Public methods only enqueue tasks; all other methods run on the hub's loop. */
 final class HubStream implements WatchStream {
-    /** The maximum size of the messages in one round, before the sink is checked for readiness again. */
-    private static final long ROUND_BYTES_MAX = 4L << 20;
-
     /** The estimated size of a response's fields other than its events. */
     static final int MESSAGE_OVERHEAD_BYTES = 64;
 
@@ -65,7 +62,6 @@ final class HubStream implements WatchStream {
     private boolean progressOwed;
     private boolean unflushed;
     private long round;
-    private long roundBytes;
     private boolean accepting;
 
     @Nullable
@@ -317,11 +313,10 @@ final class HubStream implements WatchStream {
         hub.streamGone(this);
     }
 
-    /** Returns whether events may be sent in this round. */
-    boolean accepts(long currentRound) {
-        if (round != currentRound) {
-            round = currentRound;
-            roundBytes = 0;
+    /** Returns whether events may be sent. The sink is queried once in each round of the hub. */
+    boolean accepts() {
+        if (round != hub.round()) {
+            round = hub.round();
             accepting = isReady();
         }
         return accepting;
@@ -340,7 +335,7 @@ final class HubStream implements WatchStream {
         return !closed && large.isEmpty() && sink.isReady();
     }
 
-    /** Makes a watcher lagging although its client is not slow. Progress requests wait for it. */
+    /** Makes a watcher lagging that was synced. Progress requests wait for it. */
     void delay(Watcher watcher, long revision) {
         delayed = true;
         hub.lag(watcher, revision);
@@ -375,10 +370,7 @@ final class HubStream implements WatchStream {
             send(new WatchMessage(
                     revision, watcher.id, false, false, 0, "", false, delivery.events(), delivery.encoded()));
         }
-        int bytes = delivery.encoded().length() + MESSAGE_OVERHEAD_BYTES;
-        hub.sent(delivery.events().size(), bytes);
-        roundBytes += bytes;
-        accepting = accepting && roundBytes < ROUND_BYTES_MAX;
+        hub.sent(delivery.events().size(), delivery.encoded().length() + MESSAGE_OVERHEAD_BYTES);
     }
 
     private void sendParts(Watcher watcher, long revision, Delivery delivery) {

@@ -35,6 +35,7 @@ import org.kvorum.concurrent.EventLoop;
 final class LoopWatchHub implements WatchHub {
     private static final int SLICE_CHANGES_MAX = 128;
     private static final long SLICE_BYTES_MAX = 8L << 20;
+    private static final long ROUND_BYTES_MAX = 4L << 20;
     private static final int GAP_EVENTS_MAX = 1000;
 
     private final KvStore store;
@@ -60,10 +61,14 @@ final class LoopWatchHub implements WatchHub {
     /** Whether permissions have changed since the last check. */
     private final AtomicBoolean accessChanged = new AtomicBoolean();
 
+    /** After messages of this size, the sinks are flushed and queried again, because they share their memory. */
+    private final long roundBytesMax;
+
     private volatile boolean closed;
     private long processed;
     private long reportedRevision;
     private long round;
+    private long roundBytes;
     private long sliceBytes;
     private boolean drainAgain;
 
@@ -75,6 +80,7 @@ final class LoopWatchHub implements WatchHub {
             HubLimits limits,
             CounterSeries events) {
         this.events = events;
+        this.roundBytesMax = Math.min(ROUND_BYTES_MAX, limits.roundBytesMax() / 4);
         this.store = store;
         this.revisions = new OpenRevisions(store);
         this.options = options;
@@ -178,6 +184,11 @@ final class LoopWatchHub implements WatchHub {
             return;
         }
         task.run();
+        flush();
+    }
+
+    private void flush() {
+        roundBytes = 0;
         for (int i = 0; i < unflushed.size(); i++) {
             unflushed.get(i).flush();
         }
@@ -263,20 +274,16 @@ final class LoopWatchHub implements WatchHub {
     }
 
     private void deliver(Change change) {
-        long current = nextRound();
+        nextRound();
         var matched = matching.match(synced, change.events());
         for (int i = 0; i < matched.size(); i++) {
             var watcher = matched.get(i);
-            if (watcher.stream.accepts(current)) {
-                var delivery = matching.take(watcher);
-                if (delivery == null) {
-                    watcher.stream.delay(watcher, change.revision());
-                } else {
-                    watcher.stream.send(watcher, change.revision(), delivery);
-                }
-            } else {
+            var delivery = watcher.stream.accepts() ? matching.take(watcher) : null;
+            if (delivery == null) {
                 watcher.selection = null;
-                lag(watcher, change.revision());
+                watcher.stream.delay(watcher, change.revision());
+            } else {
+                watcher.stream.send(watcher, change.revision(), delivery);
             }
         }
         processed = change.revision();
@@ -301,8 +308,12 @@ final class LoopWatchHub implements WatchHub {
         return loaded;
     }
 
-    long nextRound() {
-        return ++round;
+    long round() {
+        return round;
+    }
+
+    void nextRound() {
+        round++;
     }
 
     /** Adds a new watcher. */
@@ -401,6 +412,11 @@ final class LoopWatchHub implements WatchHub {
     void sent(int count, int bytes) {
         events.add(count);
         sliceBytes += bytes;
+        roundBytes += bytes;
+        if (roundBytes >= roundBytesMax) {
+            flush();
+            nextRound();
+        }
     }
 
     void unflushed(HubStream stream) {

@@ -530,7 +530,7 @@ final class LoopWatchHubTest {
         stream.ready();
         stream.requestProgress();
         stream.requestProgress();
-        assertThat(come()).containsExactly("0@3 put a=1");
+        assertThat(come()).as("one response, after the event").containsExactly("0@3 put a=1", "-1@3");
         sink.ready = false;
         stream.requestProgress();
         stream.requestProgress();

@@ -174,7 +174,7 @@ final class GatewayStream extends GatewayCall
 
     @Override
     public boolean isReady() {
-        return exchange.isReady();
+        return exchange.isReady() && hasMemory(this::ready);
     }
 
     @Override
@@ -184,10 +184,12 @@ final class GatewayStream extends GatewayCall
                 return;
             }
             begin();
-            exchange.part(
-                    Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n"));
-            counted().responded(response.length());
-            mounted.metrics().sent(response.length());
+            var line = Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n");
+            // In pieces, which show that a slow client still reads.
+            for (int at = 0; at < line.length(); at += Line.PIECE_BYTES) {
+                exchange.part(line.slice(at, Math.min(line.length(), at + Line.PIECE_BYTES)));
+            }
+            sent(response.length(), line.length());
         }
     }
 

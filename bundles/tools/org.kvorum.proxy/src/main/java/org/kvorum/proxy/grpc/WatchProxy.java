@@ -60,7 +60,8 @@ final class WatchProxy {
     private void join(ClientWatch watch) {
         var equal = shared.computeIfAbsent(watch.subject, subject -> new ArrayList<>(1));
         for (var one : equal) {
-            if (one.current && one.next != 0 && one.next <= watch.next) {
+            // Paused watches continue together.
+            if (one.next != 0 && (one.current ? one.next <= watch.next : watch.created && one.next == watch.next)) {
                 one.watches.add(watch);
                 watch.created(one.header);
                 return;

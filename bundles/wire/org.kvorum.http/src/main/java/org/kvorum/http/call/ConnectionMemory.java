@@ -9,13 +9,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.sockets.AddressText;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +35,8 @@ import org.slf4j.LoggerFactory;
  *              then the oldest is closed
  * </pre>
  *
- * <p>Clients that do not read must not keep the memory from those that do. So if it is exhausted, the connections that
- * have read least recently are closed.
+ * <p>Streams wait before their responses exhaust the memory. Clients that do not read must not keep it from those that
+ * do, so their connections are then closed.
  */
 public final class ConnectionMemory {
     /** The objects of a call, approximately. */
@@ -60,7 +62,9 @@ public final class ConnectionMemory {
     private static final int ABANDONED_SECONDS = 30;
 
     /** A client that has read nothing for this long is stalled. */
-    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final int FEW_READERS = 8;
 
     private final ServerErrors errors;
     private final Ticker ticker;
@@ -72,11 +76,14 @@ public final class ConnectionMemory {
     /** The untrusted connections, the oldest first. Guards itself. */
     private final Set<Channel> untrustedConnections = new LinkedHashSet<>();
 
-    /** The connections with more than a small amount unread, the least recently read first. Guards itself. */
+    /** The connections with unread responses, the least recently read first. Guards itself. */
     private final Set<Account> slowReaders = new LinkedHashSet<>();
 
-    /** The evicted connections that have not released their memory yet. Guarded by {@link #slowReaders}. */
-    private final Set<Account> closing = new LinkedHashSet<>();
+    /** The part of {@link #all} for responses. */
+    private final AtomicLong unreadBytes = new AtomicLong();
+
+    /** The responses on their way to an event loop, which {@link #all} does not count yet. */
+    private final AtomicLong queuedBytes = new AtomicLong();
 
     /** Creates the memory in a pool, which others may use too. */
     public ConnectionMemory(Pool all, ServerErrors errors, Ticker ticker) {
@@ -134,7 +141,7 @@ public final class ConnectionMemory {
         }
         // The evicted connections release their memory asynchronously, on their event loops.
         boolean taken = all.take(bytes, limit) || (evict(bytes, responder) && all.take(bytes, limit + max / 4));
-        if (!taken && small && hasSlowReaders()) {
+        if (!taken && small && unreadBytes.get() > SMALL_BYTES) {
             // Unread responses can take all of the above before their clients count as stalled.
             taken = all.take(bytes, max + max / 4 + max / 16);
         }
@@ -142,20 +149,6 @@ public final class ConnectionMemory {
             untrustedPool.release(bytes);
         }
         return taken;
-    }
-
-    private boolean hasSlowReaders() {
-        synchronized (slowReaders) {
-            return !slowReaders.isEmpty() || !closing.isEmpty();
-        }
-    }
-
-    private long unreadBytes() {
-        synchronized (slowReaders) {
-            return Stream.concat(slowReaders.stream(), closing.stream())
-                    .mapToLong(reader -> reader.unread)
-                    .sum();
-        }
     }
 
     private long largeLimit() {
@@ -184,7 +177,6 @@ public final class ConnectionMemory {
                 return false;
             }
             evicted.forEach(slowReaders::remove);
-            closing.addAll(evicted);
         }
         evicted.forEach(Account::disconnect);
         return true;
@@ -221,10 +213,7 @@ public final class ConnectionMemory {
         });
     }
 
-    /**
-     * Counts the memory that one connection uses. Only its event loop may call the methods that are not marked as
-     * thread-safe.
-     */
+    /** Counts the memory that one connection uses. Thread-safe. */
     public final class Account {
         private final @Nullable Channel connection;
         private volatile boolean trusted;
@@ -251,6 +240,8 @@ public final class ConnectionMemory {
         /** The part of {@link #used} for responses. */
         private volatile long unread;
 
+        private final AtomicLong queued = new AtomicLong();
+
         /** When the client last took a part of them. Guarded by {@link #slowReaders}. */
         private long lastReadNanos;
 
@@ -265,17 +256,17 @@ public final class ConnectionMemory {
             return connection == null ? null : connection.eventLoop();
         }
 
-        /** Returns the error for a request for which there is not enough memory. Thread-safe. */
+        /** Returns the error for a request for which there is not enough memory. */
         public RpcException refusal() {
             return errors.noMemory();
         }
 
-        /** Returns whether the client has shown credentials, or needs none. Thread-safe. */
+        /** Returns whether the client has shown credentials, or needs none. */
         public boolean isTrusted() {
             return trusted;
         }
 
-        /** Records that the client has shown credentials, or needs none. Thread-safe. */
+        /** Records that the client has shown credentials, or needs none. */
         public void trust() {
             if (!trusted) {
                 trusted = true;
@@ -301,7 +292,7 @@ public final class ConnectionMemory {
          * Like {@link #use}, for the buffer of an incomplete frame. A refusal ends the connection, so a trusted one
          * gets a small buffer even while its large requests are refused.
          */
-        public boolean useForFrame(long before, long after) {
+        public synchronized boolean useForFrame(long before, long after) {
             long change = after - before;
             if (use(change)) {
                 return true;
@@ -316,17 +307,20 @@ public final class ConnectionMemory {
         }
 
         /** Like {@link #use}, for responses. They may use more than requests, because the work for them is done. */
-        public boolean useForResponses(long change) {
+        public synchronized boolean useForResponses(long change) {
+            if (change == 0 || closed) {
+                return true;
+            }
             if (!use(change, true)) {
                 return false;
             }
             long before = unread;
             unread = before + change;
-            boolean wasSlow = before > SMALL_BYTES;
-            if (connection != null && !closed && (wasSlow ? change < 0 : unread > SMALL_BYTES)) {
+            unreadBytes.addAndGet(change);
+            if (connection != null && (before == 0 || change < 0)) {
                 synchronized (slowReaders) {
                     slowReaders.remove(this);
-                    if (unread > SMALL_BYTES) {
+                    if (unread > 0) {
                         lastReadNanos = ticker.nanos();
                         slowReaders.add(this);
                     }
@@ -335,22 +329,55 @@ public final class ConnectionMemory {
             return true;
         }
 
-        /**
-         * Returns whether there is memory for a piece of a response that can wait. A client that has not read its
-         * earlier ones stops at half of the memory, and any other where large requests do. Thread-safe.
-         */
-        public boolean admitsPiece() {
-            if (all.used() <= all.bytesMax() / 2 || unreadBytes() <= all.bytesMax() / 8) {
-                return true;
+        /** Counts a response that was just passed to the event loop, until that has written it. */
+        public void queue(long bytes) {
+            if (connection == null) {
+                return;
             }
-            return unread <= SMALL_BYTES && !isFullAfterEviction();
+            queuedBytes.addAndGet(bytes);
+            if (queued.getAndAdd(bytes) == 0) {
+                later(0, () -> queuedBytes.addAndGet(-queued.getAndSet(0)));
+            }
         }
 
-        /** Thread-safe. */
+        /** Runs a task on the event loop, after the earlier ones; never if the loop has stopped. */
+        public void later(long millis, Runnable task) {
+            var loop = Objects.requireNonNull(connection).eventLoop();
+            try {
+                if (millis == 0) {
+                    loop.execute(task);
+                } else {
+                    var unused = UnexpectedErrors.watched(loop.schedule(task, millis, TimeUnit.MILLISECONDS));
+                }
+            } catch (RejectedExecutionException stopped) {
+                // The connection has ended with its loop.
+            }
+        }
+
+        /**
+         * Returns whether there is memory for a response that can wait; if not, closes the stalled connections. All
+         * responses may use two thirds of the memory that nothing else uses. A client that has not read its earlier
+         * ones waits from one third on, so that it does not delay the others.
+         */
+        public boolean admitsMore() {
+            long responses = unreadBytes.get();
+            long third = Math.max(0, all.bytesMax() - all.used() + responses) / 3;
+            if (responses + queuedBytes.get() <= (unread > SMALL_BYTES ? third : 2 * third)) {
+                return true;
+            }
+            evict(1, null);
+            // Responses that could not wait may have taken more. A few such clients must not stop all streams.
+            synchronized (slowReaders) {
+                return unread == 0
+                        && slowReaders.size() < FEW_READERS
+                        && all.used() + 4 * queuedBytes.get() <= all.bytesMax();
+            }
+        }
+
         private void disconnect() {
             var channel = Objects.requireNonNull(connection);
             // Not immediately, because it may be the connection that is being read.
-            channel.eventLoop().execute(() -> {
+            later(0, () -> {
                 var first = channel.pipeline().firstContext();
                 if (channel.isActive() && first != null) {
                     LOG.atWarn()
@@ -363,7 +390,7 @@ public final class ConnectionMemory {
             });
         }
 
-        private boolean use(long change, boolean answers) {
+        private synchronized boolean use(long change, boolean answers) {
             if (closed) {
                 return true;
             }
@@ -384,7 +411,7 @@ public final class ConnectionMemory {
                     return false;
                 }
             }
-            long spare = Math.max(SPARE_BYTES_MIN, Math.min(SPARE_BYTES_MAX, next / 2));
+            long spare = Math.max(SPARE_BYTES_MIN, Math.min(SPARE_BYTES_MAX, (answers ? 0 : next - unread) / 2));
             if (next > taken) {
                 boolean small = next <= SMALL_BYTES;
                 long limit = small || answers ? all.bytesMax() : largeLimit();
@@ -403,21 +430,20 @@ public final class ConnectionMemory {
 
         /**
          * Returns a counter for memory that other threads release, or that stays in use after the connection is closed.
-         * Thread-safe.
          */
         public Claim claim() {
             return new Claim(this);
         }
 
         /** Returns everything but the claims, at the end of the connection. */
-        public void close() {
+        public synchronized void close() {
             if (!closed) {
                 closed = true;
                 release(taken, untrusted);
+                unreadBytes.addAndGet(-unread);
                 forget();
                 synchronized (slowReaders) {
                     slowReaders.remove(this);
-                    closing.remove(this);
                 }
             }
         }

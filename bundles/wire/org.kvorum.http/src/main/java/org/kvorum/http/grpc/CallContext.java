@@ -4,6 +4,7 @@ package org.kvorum.http.grpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public abstract class CallContext implements RpcContext {
     private @Nullable List<Runnable> onCancel;
     private volatile ConnectionMemory.@Nullable Claim claim;
     private volatile boolean released;
+    private final AtomicBoolean waitsForMemory = new AtomicBoolean();
 
     @SuppressWarnings("UnusedVariable")
     private volatile int ended;
@@ -136,9 +138,36 @@ public abstract class CallContext implements RpcContext {
         return open == null || open.hold(bytes);
     }
 
-    /** See {@link ConnectionMemory.Account#admitsPiece}. */
-    final boolean admitsPiece() {
-        return memory == null || memory.admitsPiece();
+    /** See {@link ConnectionMemory.Account#admitsMore}. */
+    final boolean admitsMore() {
+        return memory == null || memory.admitsMore();
+    }
+
+    /** Returns whether a stream has memory for another message. If not, runs {@code ready} when it has. */
+    protected final boolean hasMemory(Runnable ready) {
+        boolean admitted = admitsMore();
+        if (!admitted && memory != null && waitsForMemory.compareAndSet(false, true)) {
+            memory.later(PacedMessage.POLL_MILLIS, () -> {
+                waitsForMemory.set(false);
+                if (!isCancelled() && hasMemory(ready)) {
+                    ready.run();
+                }
+            });
+        }
+        return admitted;
+    }
+
+    /**
+     * Counts a message of a stream, after it was passed to the transport.
+     *
+     * @param encodedBytes its size in the transport
+     */
+    protected final void sent(int length, int encodedBytes) {
+        counted.responded(length);
+        mounted.metrics().sent(length);
+        if (memory != null) {
+            memory.queue(encodedBytes);
+        }
     }
 
     /** Like {@link #hold}, but returns the error for the client if there is not enough memory, else {@code null}. */

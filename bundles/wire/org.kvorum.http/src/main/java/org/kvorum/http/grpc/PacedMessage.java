@@ -21,7 +21,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * Each step causes the next one, so only one runs at a time.
  */
 public final class PacedMessage {
-    private static final long POLL_MILLIS = 100;
+    static final long POLL_MILLIS = 100;
 
     /** The stream ends if its client does not read for this long. */
     private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
@@ -104,7 +104,7 @@ public final class PacedMessage {
     }
 
     private boolean hasSpace() {
-        return ready.getAsBoolean() && call.admitsPiece();
+        return ready.getAsBoolean() && call.admitsMore();
     }
 
     private void sendPiece() {

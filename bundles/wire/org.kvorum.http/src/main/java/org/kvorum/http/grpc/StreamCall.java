@@ -160,7 +160,7 @@ final class StreamCall extends GrpcCall
 
     @Override
     public boolean isReady() {
-        return call.isReady();
+        return call.isReady() && hasMemory(this::onReady);
     }
 
     @Override
@@ -173,9 +173,8 @@ final class StreamCall extends GrpcCall
         int length = head.length() + shared.length();
         synchronized (sending) {
             if (!closed) {
-                counted.responded(length);
                 call.send(head, shared);
-                mounted.metrics().sent(length);
+                sent(length, length);
             }
         }
     }
@@ -195,8 +194,7 @@ final class StreamCall extends GrpcCall
                     read.get(i).forEach(ByteBuf::release);
                 } else {
                     call.send(read.get(i));
-                    counted.responded(length);
-                    mounted.metrics().sent(length);
+                    sent(length, length);
                 }
             }
         }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.MemoryBudget;
 
@@ -58,23 +59,56 @@ final class ConnectionMemoryTest {
     }
 
     @Test
-    void piecesWaitForClientsThatReadButNotForStalledOnes() {
+    void streamsWaitForClientsThatReadButNotForStalledOnes() {
         var healthy = memory.account();
-        assertThat(healthy.use(4 * MIB)).isTrue();
-        assertThat(healthy.admitsPiece()).as("no response would free memory").isTrue();
+        assertThat(healthy.use(5 * MIB)).isTrue();
+        assertThat(healthy.admitsMore()).as("no response would free memory").isTrue();
 
-        var slow = withUnread(2 * MIB);
-        assertThat(healthy.admitsPiece())
+        var slow = withUnread(MIB);
+        assertThat(memory.account(slow).admitsMore()).isFalse();
+        assertThat(healthy.admitsMore())
                 .as("a slow client does not keep the free memory")
                 .isTrue();
-        assertThat(pool.take(MIB, Long.MAX_VALUE)).isTrue();
-        assertThat(healthy.admitsPiece()).isFalse();
-        nanos += 3_000_000_000L;
-        assertThat(memory.account(slow).admitsPiece()).isFalse();
-        assertThat(isOpen(slow)).isTrue();
+        var stalled = Stream.generate(() -> withUnread(MIB / 6)).limit(8).toList();
+        nanos += TimeUnit.SECONDS.toNanos(4);
+        memory.account(slow).useForResponses(-1_000);
+        assertThat(healthy.admitsMore()).isFalse();
+        assertThat(stalled).allMatch(ConnectionMemoryTest::isOpen);
 
-        assertThat(healthy.admitsPiece()).isTrue();
-        assertThat(isOpen(slow)).isFalse();
+        nanos += TimeUnit.SECONDS.toNanos(2);
+        healthy.admitsMore();
+        assertThat(stalled).noneMatch(ConnectionMemoryTest::isOpen);
+        assertThat(isOpen(slow)).isTrue();
+        assertThat(healthy.admitsMore()).isTrue();
+    }
+
+    @Test
+    void oneSlowClientDoesNotStopTheStreamsOfOthers() {
+        var slow = withUnread(7 * MIB);
+        assertThat(memory.account(slow).admitsMore()).isFalse();
+        assertThat(memory.account().admitsMore()).isTrue();
+        assertThat(isOpen(slow)).isTrue();
+    }
+
+    @Test
+    void responsesCountBeforeTheirEventLoopHasThem() {
+        var connection = withUnread(0);
+        memory.account(connection).queue(6 * MIB);
+        assertThat(memory.account().admitsMore()).isFalse();
+        connection.runPendingTasks();
+        assertThat(memory.account().admitsMore()).isTrue();
+    }
+
+    @Test
+    void manySmallStalledClientsDoNotBlockStreams() {
+        var stalled = new ArrayList<EmbeddedChannel>();
+        while (memory.account().admitsMore()) {
+            stalled.add(withUnread(3_000));
+        }
+        nanos += TimeUnit.SECONDS.toNanos(6);
+        memory.account().admitsMore();
+        assertThat(stalled).noneMatch(ConnectionMemoryTest::isOpen);
+        assertThat(memory.account().admitsMore()).isTrue();
     }
 
     @Test
@@ -100,7 +134,7 @@ final class ConnectionMemoryTest {
         var stalled = withUnread(3 * MIB);
         assertThat(memory.account().use(2 * MIB)).isFalse();
 
-        nanos += TimeUnit.SECONDS.toNanos(3);
+        nanos += TimeUnit.SECONDS.toNanos(6);
         memory.account(slow).useForResponses(-1_000);
         assertThat(memory.account().use(100_000)).isTrue();
         assertThat(isOpen(stalled)).isTrue();

@@ -21,7 +21,7 @@ final class Calls {
     private static final Set<ApiMethod> IN_PROCESS =
             Set.of(ApiMethod.SWITCH_ENGINE, ApiMethod.RAFT_LOG, ApiMethod.PROPOSE);
 
-    private enum Route {
+    enum Route {
         GRPC,
         GATEWAY,
         PROXY;
