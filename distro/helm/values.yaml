@@ -44,7 +44,7 @@ extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# The heap is half of the memory limit. 1 GiB is enough for two million short keys.
+# The heap is up to two thirds of the memory limit. 1 GiB is enough for three million short keys.
 resources:
   requests:
     cpu: 250m

@@ -82,11 +82,11 @@ find_cache() { # sets cache to the best file for the jar $1, or to nothing
     [ "$java_version" -ge 21 ] || { [ "$(wc -c <"$cache")" = "$(cat "$cache.size")" ]; } 2>/dev/null || cache=
 }
 
-# Sets kib to the memory of the machine, or the lowest limit of this control group and its parents. At most 62 GiB,
+# Sets kib to the memory of the machine, or the lowest limit of this control group and its parents. At most 46 GiB,
 # because a heap of more than 31 GiB needs longer references.
 find_memory() {
     read -r _ kib _ 2>/dev/null </proc/meminfo || return
-    [ "$kib" -le 65011712 ] || kib=65011712
+    [ "$kib" -le 48234496 ] || kib=48234496
     while IFS=: read -r _ controller group; do
         case $controller in '') file=memory.max ;; memory) file=memory.limit_in_bytes ;; *) continue ;; esac
         group=/sys/fs/cgroup/$controller${group%/}
@@ -133,6 +133,9 @@ exec_java() {
     # An eighth of the memory is for connection buffers, and 128 MiB more for the WAL and the engine (decision 3).
     if [ "$program" != kvorumctl ] && find_memory; then
         set -- "-XX:MaxDirectMemorySize=$((kib / 8 + 131072))k" "-Dio.netty.maxDirectMemory=$((kib * 128))" "$@"
+        # The heap gets up to two thirds, if 192 MiB remain.
+        percent=$((100 - 19660800 / kib))
+        [ "$percent" -le 50 ] || set -- "-XX:MaxRAMPercentage=$((percent < 67 ? percent : 67))" "$@"
         [ "$java_version" -gt 25 ] || set -- "-XX:MaxRAM=${kib}k" "$@"
         [ "$kib" -gt 524288 ] || set -- "$jvm/small.options" "$@"
     fi

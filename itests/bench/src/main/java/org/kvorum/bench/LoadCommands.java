@@ -268,9 +268,12 @@ final class LoadCommands {
                 description = "Puts per transaction; servers accept up to --max-txn-ops (128)." + DEFAULT)
         private int batch;
 
+        @Option(names = "--lease", paramLabel = "ID", description = "Attaches the keys to this lease; in decimal.")
+        private long lease;
+
         @Override
         Result measure(Engine engine) throws InterruptedException {
-            FillLoad load = new FillLoad(key.keys(), key.values(), batch);
+            FillLoad load = new FillLoad(key.keys(), key.values(), batch).leased(lease);
             return engine.run(load, run.plan(load.operations()));
         }
     }

@@ -42,7 +42,7 @@ abstract class PodCommand extends CompareCommands.Base {
             names = "--heap",
             paramLabel = "SIZE",
             description =
-                    "Limit Kvorum's heap, and with it its caches, as in 1g. Default: half of the machine's memory")
+                    "Limit Kvorum's heap, and with it its caches, as in 1g. Default: two thirds of the machine's memory")
     private @Nullable String heap;
 
     private final List<String> tlsArguments = new ArrayList<>();

@@ -75,7 +75,7 @@ final class Machine {
 
     /** The methods of the store that never read the disk. */
     private static final Set<String> IN_MEMORY =
-            Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "usage");
+            Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "batchBytes", "usage");
 
     private static final int SPARE = 250;
     private static final long SMALL_CACHE_BYTES = 64 << 10;

@@ -2,7 +2,6 @@
 package org.kvorum.mvcc;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -19,7 +18,7 @@ final class KeyTree {
     private IndexNode root;
     private long edit;
     private long bytes;
-    private long reservedBytes;
+    private long longKeyBytes;
 
     /** Creates an empty tree. */
     KeyTree() {
@@ -32,17 +31,13 @@ final class KeyTree {
         return bytes;
     }
 
-    /**
-     * Returns the memory that is charged in addition to {@link #bytes}: for the deletion of all keys, and for the
-     * copies of long keys in the batch of an engine or in the index of a snapshot. No deletion raises the sum of both.
-     */
-    long reservedBytes() {
-        return reservedBytes;
+    /** Returns the total length by which the existing keys exceed a short key. */
+    long longKeyBytes() {
+        return longKeyBytes;
     }
 
-    private static long reserved(KeyEntry entry) {
-        long excess = Math.max(0, entry.key().length - SHORT_KEY_BYTES);
-        return entry.isLive() ? KvStore.TOMBSTONE_BYTES + 3 * excess : excess;
+    private static long excess(KeyEntry entry) {
+        return entry.isLive() ? Math.max(0, entry.key().length - SHORT_KEY_BYTES) : 0;
     }
 
     /** Returns the root with all changes so far. Later changes may modify it. */
@@ -73,7 +68,7 @@ final class KeyTree {
         if (changed == entry) {
             resize(entry.keyBytes(), entry.liveBytes() - sizeBefore);
         } else {
-            reservedBytes += reserved(changed) - reserved(entry);
+            longKeyBytes += excess(changed) - excess(entry);
             put(changed);
         }
         return changed;
@@ -82,7 +77,7 @@ final class KeyTree {
     /** Adds the entry of a key that has none. */
     void insert(KeyEntry entry) {
         bytes += entry.bytes();
-        reservedBytes += reserved(entry);
+        longKeyBytes += excess(entry);
         put(entry);
     }
 
@@ -182,7 +177,7 @@ final class KeyTree {
         if (node instanceof IndexLeaf leaf) {
             int at = leaf.search(key);
             bytes -= leaf.entries[at].bytes();
-            reservedBytes -= reserved(leaf.entries[at]);
+            longKeyBytes -= excess(leaf.entries[at]);
             leaf.remove(at);
             return;
         }

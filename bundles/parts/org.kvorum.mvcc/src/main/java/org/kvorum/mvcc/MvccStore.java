@@ -59,6 +59,7 @@ final class MvccStore implements KvStore {
 
     private volatile PublishedState published;
     private volatile long indexBytes;
+    private volatile long longKeyBytes;
 
     /** The part of {@link #indexBytes} that is allocated. */
     private volatile long treeBytes;
@@ -108,7 +109,8 @@ final class MvccStore implements KvStore {
 
     private void measureIndex() {
         treeBytes = writer.tree().bytes();
-        indexBytes = treeBytes + writer.tree().reservedBytes();
+        longKeyBytes = writer.tree().longKeyBytes();
+        indexBytes = treeBytes + (long) TOMBSTONE_BYTES * writer.root().live;
     }
 
     private IndexHints newHints(Restorer.Restored restored) {
@@ -403,6 +405,12 @@ final class MvccStore implements KvStore {
     @Override
     public long indexBytes() {
         return indexBytes;
+    }
+
+    @Override
+    public long batchBytes(int bytesPerWrite) {
+        // An engine holds up to three copies of a key.
+        return bytesPerWrite == 0 ? 0 : keys() * bytesPerWrite + 3 * longKeyBytes;
     }
 
     @Override

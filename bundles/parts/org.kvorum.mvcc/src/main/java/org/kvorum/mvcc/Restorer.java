@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.storage.Hints;
@@ -39,9 +40,6 @@ final class Restorer {
      * neighbours in the index, which makes good use of the processor's cache.
      */
     private static final int BATCH = 1 << 17;
-
-    /** The limit for the total size of the keys in a batch. */
-    private static final long BATCH_KEY_BYTES = 16L << 20;
 
     /** The heap size of a map entry for a key with a lease. */
     private static final int ATTACHED_BYTES = 100;
@@ -126,6 +124,7 @@ final class Restorer {
         if (hint.revision() < compacted) {
             return unusable("it is older than the last compaction");
         }
+        newest = hint.revision();
         try {
             var checksum = hints.read(IndexHint.name(hint.slot()), block -> {
                 IndexHint.read(block, (entry, lease) -> add(entry.compacted(compacted), lease));
@@ -137,7 +136,6 @@ final class Restorer {
         } catch (IOException | WireFormatException | StorageException e) {
             return unusable(String.valueOf(e.getMessage()));
         }
-        newest = hint.revision();
         return readAfter(hint);
     }
 
@@ -190,7 +188,8 @@ final class Restorer {
                 batch.add(found);
                 readBytes += record.length();
                 keyBytes += found.key.length;
-                if (batch.size() == BATCH || BATCH_KEY_BYTES <= keyBytes) {
+                // The limit is checked after each batch, whose keys must not fill the heap before.
+                if (batch.size() == BATCH || bytesMax / 32 <= keyBytes) {
                     addAll(batch);
                     keyBytes = 0;
                 }
@@ -223,11 +222,28 @@ final class Restorer {
     }
 
     private void requireSpace() {
-        if (bytesMax < tree.bytes() + (long) ATTACHED_BYTES * attached.size()) {
+        if (bytesMax < allocatedBytes()) {
             throw new StorageException("the key index does not fit into the heap: it exceeded the available "
-                    + bytesMax / MIB + " MiB after loading revisions up to " + newest
-                    + "; restart the member, and if that fails, use a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g");
+                    + bytesMax / MIB + " MiB; restart the member, and if that fails, "
+                    + MemoryBudget.advice(estimateBytes()));
         }
+    }
+
+    /** Extrapolates from the records that were loaded to all. */
+    private long estimateBytes() {
+        long loaded = 0;
+        long all = 0;
+        try (var cursor = view.scan(Bucket.KEY, Bytes.EMPTY, Bytes.EMPTY)) {
+            for (; cursor.next(); all++) {
+                loaded += RevisionKey.main(cursor.key().unsafeView()) <= newest ? 1 : 0;
+            }
+        }
+        long bytes = allocatedBytes() + (long) KvStore.TOMBSTONE_BYTES * tree.root().live;
+        return (long) ((double) bytes * all / Math.max(1, loaded));
+    }
+
+    private long allocatedBytes() {
+        return tree.bytes() + (long) ATTACHED_BYTES * attached.size();
     }
 
     private static long head(byte[] key, int start) {

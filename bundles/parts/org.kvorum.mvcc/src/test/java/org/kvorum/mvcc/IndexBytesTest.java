@@ -119,15 +119,18 @@ final class IndexBytesTest {
     }
 
     @Test
-    void aLongKeyIsChargedForItsCopies() {
+    void aLongKeyIsChargedForItsCopiesOnlyIfTheEngineMakesThem() {
         var bench = new Bench();
         var key = "k".repeat(100_000);
         bench.store.put(Bench.putOf(key, ""));
         bench.store.publish();
-        assertThat(bench.store.indexBytes()).isBetween(399_000L, 401_000L);
+        assertThat(bench.store.indexBytes()).isBetween(100_000L, 101_000L);
+        assertThat(bench.store.batchBytes(0)).isZero();
+        assertThat(bench.store.batchBytes(128)).isBetween(299_000L, 301_000L);
         bench.store.deleteKeys(List.of(Bench.bytes(key)));
         bench.store.publish();
-        assertThat(bench.store.indexBytes()).isBetween(199_000L, 201_000L);
+        assertThat(bench.store.indexBytes()).isBetween(100_000L, 101_000L);
+        assertThat(bench.store.batchBytes(128)).isZero();
     }
 
     /** Slow clients may keep many of them for a while. */

@@ -289,6 +289,11 @@ final class FakeStore implements KvStore {
     }
 
     @Override
+    public long batchBytes(int bytesPerWrite) {
+        return 0;
+    }
+
+    @Override
     public long indexBytes() {
         return 0;
     }

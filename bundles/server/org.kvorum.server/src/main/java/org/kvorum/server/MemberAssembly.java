@@ -139,6 +139,9 @@ final class MemberAssembly {
 
         state = new StateAssembly(runtime, parts, data, resources);
         tenant.measureData(state::dataBytesInHeap);
+        if (data.migrating()) {
+            state.requireSpaceForMigration();
+        }
         var machine = state.machine;
         raft = new RaftAssembly(runtime, data);
         storage = new StorageAssembly(runtime, parts, data, machine, raft);
@@ -148,15 +151,6 @@ final class MemberAssembly {
 
         var admission =
                 new Admission(state.permissions, state.policy, cluster.authFreshness, raft.barrier::linearizable);
-        var writes = new Writes(
-                runtime,
-                data.memberId(),
-                machine,
-                state.quota,
-                proposer,
-                raft.applied::get,
-                raft.barrier::linearizable);
-        dispatcher = new Dispatcher(admission, writes, lifecycle);
         logins = new Logins(
                 machine.auth(),
                 raft.barrier::linearizable,
@@ -172,6 +166,16 @@ final class MemberAssembly {
                 storage.persistence.storageVersion());
         events = new EventFile(resources.disk(), options.ownDirectory());
         health = newHealthTracker();
+        var writes = new Writes(
+                runtime,
+                data.memberId(),
+                machine,
+                state.quota,
+                proposer,
+                raft.applied::get,
+                raft.barrier::linearizable,
+                health::view);
+        dispatcher = new Dispatcher(admission, writes, lifecycle);
         leaseExpiry = newLeaseExpiry();
         revisionClock = newRevisionClock();
         var leases = newLeaderLeases();

@@ -8,6 +8,7 @@ import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchOptions;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.CommandExecutor;
 import org.kvorum.server.apply.MeteredExecutor;
@@ -96,8 +97,16 @@ final class StateAssembly {
         var backend = machine.backend();
         return machine.store().indexBytes()
                 + machine.lessor().heapBytes()
-                + machine.store().keys() * backend.memoryBytesPerWrite()
+                + machine.store().batchBytes(backend.memoryBytesPerWrite())
                 + (backend.durable() ? 0 : backend.diskBytes());
+    }
+
+    /** Refuses to take over the data of an etcd that does not fit, unless its cluster already rejects writes. */
+    void requireSpaceForMigration() {
+        if (!quota.heap().hasSpace() && !machine.alarms().isActive(AlarmRequest.NOSPACE)) {
+            throw new StartException(
+                    "cannot take over the data of etcd: " + quota.heap().shortage());
+        }
     }
 
     /** Returns the executor of committed commands, which also times them. */

@@ -74,8 +74,9 @@ final class StorageAssembly {
                 new EngineRecord(runtime.environment().disk(), options.ownDirectory()),
                 snapshots,
                 raft.applied::get,
-                () -> (budget.bytes(MemoryBudget.Share.DATA) - budget.dataBytes())
-                        / Math.max(1, state.store().keys()),
+                bytesPerWrite -> state.store().batchBytes(bytesPerWrite)
+                        - state.store().batchBytes(backend.memoryBytesPerWrite())
+                        - Math.max(0, budget.bytes(MemoryBudget.Share.DATA) - budget.dataBytes()),
                 loops,
                 runtime::fail);
         persistence = new Persistence(

@@ -20,6 +20,7 @@ public final class FillLoad implements Load {
     private final Values values;
     private final int batch;
     private final long step;
+    private final long lease;
     private final AtomicLong next = new AtomicLong();
 
     /**
@@ -28,10 +29,11 @@ public final class FillLoad implements Load {
      * @param batch the number of puts in a transaction, by default limited to 128 by servers; 1 for plain puts
      */
     public FillLoad(Keys keys, Values values, int batch) {
-        this(keys, values, batch, 1);
+        this(keys, values, batch, 1, 0);
     }
 
-    private FillLoad(Keys keys, Values values, int batch, long step) {
+    private FillLoad(Keys keys, Values values, int batch, long step, long lease) {
+        this.lease = lease;
         this.keys = keys;
         this.values = values;
         this.batch = batch;
@@ -40,7 +42,19 @@ public final class FillLoad implements Load {
 
     /** Returns a load that writes the same keys, but adjacent ones far apart. */
     public FillLoad shuffled() {
-        return new FillLoad(keys, values, batch, SHUFFLING_STEP);
+        return new FillLoad(keys, values, batch, SHUFFLING_STEP, lease);
+    }
+
+    /** Returns a load that attaches the keys to a lease; 0 for none. */
+    public FillLoad leased(long id) {
+        return new FillLoad(keys, values, batch, step, id);
+    }
+
+    private void put(ByteBuf out, long index, SplittableRandom random) {
+        PutLoad.write(out, keys, key(index), values, random);
+        if (lease != 0) {
+            Wire.number(out, 3, lease);
+        }
     }
 
     private long key(long index) {
@@ -65,7 +79,7 @@ public final class FillLoad implements Load {
     @Override
     public Session session(int client, int clients, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        int putBytes = PutLoad.bytes(keys, values);
+        int putBytes = PutLoad.bytes(keys, values) + (lease == 0 ? 0 : Wire.numberBytes(lease));
         return new Session() {
             @Override
             public Method method() {
@@ -76,13 +90,13 @@ public final class FillLoad implements Load {
             public void writeTo(ByteBuf out) {
                 long first = next.getAndAdd(batch);
                 if (batch == 1) {
-                    PutLoad.write(out, keys, key(first), values, random);
+                    put(out, first, random);
                     return;
                 }
                 for (long index = first; index < Math.min(first + batch, keys.count()); index++) {
                     Wire.head(out, 2, Wire.fieldBytes(putBytes)); // TxnRequest.success
                     Wire.head(out, 2, putBytes); // RequestOp.request_put
-                    PutLoad.write(out, keys, key(index), values, random);
+                    put(out, index, random);
                 }
             }
 

@@ -33,6 +33,7 @@ final class MixedMember implements AutoCloseable {
     private final String peerUrl;
     private final Admin admin;
     private List<String> flags = List.of();
+    private String javaOptions = "";
     private int starts;
     private final MemberProcess process;
     private volatile boolean ready;
@@ -68,6 +69,11 @@ final class MixedMember implements AutoCloseable {
             throw new IllegalStateException(name + " is running");
         }
         kind = other;
+    }
+
+    /** Sets additional JVM options for all later starts. */
+    void setJavaOptions(String options) {
+        javaOptions = options;
     }
 
     String peerUrl() {
@@ -119,7 +125,7 @@ final class MixedMember implements AutoCloseable {
         command.add(kind.program().toString());
         command.addAll(flags);
         var builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().putAll(SHORT_LIVED);
+        builder.environment().put("KVORUM_JAVA_OPTS", ShortLived.JAVA_OPTIONS + " " + javaOptions);
         starts++;
         process.spawn(builder);
     }

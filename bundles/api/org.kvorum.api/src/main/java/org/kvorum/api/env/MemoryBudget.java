@@ -17,7 +17,7 @@ public final class MemoryBudget {
     private static final long MIB = 1L << 20;
     private static final long BYTES_PER_PROCESSOR = 32 * MIB;
 
-    /** The shares. Each is a fraction of the heap, up to a size from which more would not help. */
+    /** The shares. Each is a fraction of {@link #baseBytes}, up to a size from which more would not help. */
     public enum Share {
         /** Connections, their requests until they are answered, their watchers, and responses that are not read yet. */
         CONNECTIONS(6, 2048 * MIB),
@@ -66,9 +66,11 @@ public final class MemoryBudget {
         this.heapBytes = heapBytes;
         long rest = heapBytes;
         for (var share : Share.values()) {
-            long bytes = Math.min(rest, Math.min(share.bytesMax, heapBytes / share.divisor));
+            long bytes = Math.min(rest, Math.min(share.bytesMax, baseBytes() / share.divisor));
             if (share == Share.RESERVE) {
-                bytes = Math.max(bytes, Math.min(heapBytes / 3, 48 * MIB));
+                bytes = Math.max(heapBytes / share.divisor, Math.min(heapBytes / 3, 48 * MIB));
+            } else if (share == Share.DATA) {
+                bytes = rest;
             }
             pools.put(share, new Pool(bytes));
             rest -= bytes;
@@ -78,6 +80,21 @@ public final class MemoryBudget {
     /** Returns the size of the heap. */
     public long heapBytes() {
         return heapBytes;
+    }
+
+    /** Returns three quarters of the heap, but all of it up to 256 MiB. The rest is only for data and the reserve. */
+    public long baseBytes() {
+        return Math.max(Math.min(heapBytes, 256 * MIB), heapBytes / 4 * 3);
+    }
+
+    /** Returns the advice for an operator whose data has this size. The container is as the launcher divides it. */
+    public static String advice(long dataBytes) {
+        long heap = 128;
+        while (new MemoryBudget(heap * MIB).bytes(Share.DATA) < dataBytes + dataBytes / 8) {
+            heap += 64;
+        }
+        return "give the member at least " + Math.max(heap / 2 * 3, heap + 192)
+                + " MiB of memory, or set KVORUM_JAVA_OPTS=-Xmx" + heap + "m";
     }
 
     /** Returns the size of a share. */
@@ -96,11 +113,11 @@ public final class MemoryBudget {
     }
 
     /**
-     * Returns how much memory outside of the heap the storage engine of each member may use: a quarter of the size of
-     * the heap for all of them, and at most 2 GiB.
+     * Returns how much memory outside of the heap the storage engine of each member may use: a quarter of
+     * {@link #baseBytes} for all of them, and at most 2 GiB.
      */
     public long nativePart() {
-        return Math.min(heapBytes / 4, 2048 * MIB) / Math.max(1, tenants.size());
+        return Math.min(baseBytes() / 4, 2048 * MIB) / Math.max(1, tenants.size());
     }
 
     /** Returns the size of the largest response for a receiver in this process, which gets it in one piece. */

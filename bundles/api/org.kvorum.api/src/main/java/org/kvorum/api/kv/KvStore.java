@@ -192,6 +192,13 @@ public interface KvStore extends AutoCloseable {
      */
     long indexBytes();
 
+    /**
+     * Estimates the heap that a storage engine needs to delete all keys in one batch. Thread-safe.
+     *
+     * @param bytesPerWrite its {@link org.kvorum.spi.storage.Store#memoryBytesPerWrite}
+     */
+    long batchBytes(int bytesPerWrite);
+
     /** Stops background work. The backend stays open. */
     @Override
     void close();

@@ -25,16 +25,25 @@ class MemoryBudgetTest {
     /** The sizes that docs/reference/limits.md names. */
     @Test
     void dataGetsTheRest() {
-        assertThat(new MemoryBudget(512 * MIB).bytes(Share.DATA) / MIB).isEqualTo(226);
-        assertThat(new MemoryBudget(1024 * MIB).bytes(Share.DATA) / MIB).isEqualTo(464);
-        assertThat(new MemoryBudget(4096 * MIB).bytes(Share.DATA) / MIB).isEqualTo(2288);
+        assertThat(new MemoryBudget(512 * MIB).bytes(Share.DATA) / MIB).isEqualTo(286);
+        assertThat(new MemoryBudget(1024 * MIB).bytes(Share.DATA) / MIB).isEqualTo(582);
+        assertThat(new MemoryBudget(4096 * MIB).bytes(Share.DATA) / MIB).isEqualTo(2586);
         assertThat(new MemoryBudget(16384 * MIB).bytes(Share.DATA) / MIB).isEqualTo(12058);
     }
 
     @Test
-    void nativeMemoryIsAQuarterOfTheHeapUpToALimit() {
-        assertThat(new MemoryBudget(1024 * MIB).nativePart()).isEqualTo(256 * MIB);
+    void nativeMemoryIsAQuarterOfTheBaseUpToALimit() {
+        assertThat(new MemoryBudget(1024 * MIB).nativePart()).isEqualTo(192 * MIB);
         assertThat(new MemoryBudget(16384 * MIB).nativePart()).isEqualTo(2048 * MIB);
+    }
+
+    @Test
+    void theAdvisedHeapHoldsTheData() {
+        for (long data = MIB; data < 1L << 35; data += data / 3) {
+            var advice = MemoryBudget.advice(data);
+            long heap = Long.parseLong(advice.replaceAll(".*-Xmx(\\d+)m", "$1")) * MIB;
+            assertThat(new MemoryBudget(heap).bytes(Share.DATA)).as(advice).isBetween(data, 2 * data + 64 * MIB);
+        }
     }
 
     @Test
@@ -44,11 +53,11 @@ class MemoryBudgetTest {
                 var second = budget.join()) {
             first.measureData(() -> 3);
             second.measureData(() -> 4);
-            assertThat(budget.part(Share.LOG)).isEqualTo(32 * MIB);
-            assertThat(budget.nativePart()).isEqualTo(128 * MIB);
+            assertThat(budget.part(Share.LOG)).isEqualTo(24 * MIB);
+            assertThat(budget.nativePart()).isEqualTo(96 * MIB);
             assertThat(budget.dataBytes()).isEqualTo(7);
         }
-        assertThat(budget.part(Share.LOG)).isEqualTo(64 * MIB);
+        assertThat(budget.part(Share.LOG)).isEqualTo(48 * MIB);
         assertThat(budget.dataBytes()).isZero();
     }
 

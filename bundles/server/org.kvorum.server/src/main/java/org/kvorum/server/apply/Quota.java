@@ -19,8 +19,6 @@ import org.kvorum.server.settings.HeapUse;
  * @param heap the heap use of the data and its limit
  */
 public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap) {
-    private static final int MIB = 1 << 20;
-
     /** The cost of a key in addition to its bytes. */
     private static final long KEY_OVERHEAD_BYTES = 256;
 
@@ -37,10 +35,7 @@ public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap) {
         return heap.hasSpace()
                 ? "the database has reached --quota-backend-bytes=" + bytesMax.getAsLong()
                         + "; compact and defragment it, or raise the quota, then disarm the alarm"
-                : "keys, their revisions and leases use " + heap.bytes() / MIB
-                        + " MiB of the heap; their limit is "
-                        + heap.limit() / MIB + " MiB; delete and compact, or restart the member with"
-                        + " a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, then disarm the alarm";
+                : heap.shortage() + ", or delete and compact; then disarm the alarm";
     }
 
     private boolean hasSpace(long cost) {

@@ -14,13 +14,11 @@ import org.kvorum.raft.Outcome;
 public record QuotaGuard(Quota quota, Runnable overflow, CommandExecutor next) implements CommandExecutor {
     @Override
     public Outcome execute(Envelope request, long index, boolean wanted) {
-        var command = request.command();
-        boolean admitted = quota.admits(command);
-        var outcome = next.execute(request, index, wanted);
-        if (admitted) {
-            return outcome;
+        if (quota.admits(request.command())) {
+            return next.execute(request, index, wanted);
         }
         overflow.run();
+        var outcome = next.execute(request, index, wanted);
         return outcome instanceof Outcome.Done ? new Outcome.Refused(ErrorCode.NO_SPACE) : outcome;
     }
 }

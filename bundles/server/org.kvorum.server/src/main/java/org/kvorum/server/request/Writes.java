@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.StartException;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseGrantRequest;
@@ -38,6 +40,7 @@ public final class Writes {
     private final Proposer proposer;
     private final LongSupplier appliedIndex;
     private final ValueCopies copies;
+    private final Supplier<ClusterHealth> health;
 
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean voter;
@@ -49,7 +52,9 @@ public final class Writes {
             Quota quota,
             Proposer proposer,
             LongSupplier appliedIndex,
-            Supplier<? extends CompletableFuture<?>> catchUp) {
+            Supplier<? extends CompletableFuture<?>> catchUp,
+            Supplier<ClusterHealth> health) {
+        this.health = health;
         this.copies = new ValueCopies(catchUp);
         this.runtime = runtime;
         this.memberId = memberId;
@@ -70,7 +75,9 @@ public final class Writes {
             return RequestException.failed(flaw);
         }
         if (!quota.admits(command)) {
-            reportShortage();
+            if (!reportShortage()) {
+                return RequestException.failed(ErrorCode.NO_SPACE);
+            }
             // Respond only after the alarm is active, so that the client can see it.
             return proposer.propose(new AlarmRequest(AlarmRequest.ACTIVATE, memberId, AlarmRequest.NOSPACE))
                     .handle((raised, failure) -> {
@@ -121,16 +128,38 @@ public final class Writes {
 
     /** Raises the space alarm, which rejects writes on all members. Does not wait for the result. */
     public void raiseSpaceAlarm() {
-        reportShortage();
-        proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
+        if (reportShortage()) {
+            proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
+        }
     }
 
-    /** Logs the reason once for each alarm, because clients get only etcd's error message, without it. */
-    private void reportShortage() {
-        if (!state.alarms().isActive(AlarmRequest.NOSPACE)) {
-            LOG.atWarn()
-                    .addKeyValue("reason", quota.shortage())
-                    .log("database space exceeded; raising the NOSPACE alarm");
+    /**
+     * Returns whether to raise the alarm. Logs the reason once for each alarm, because clients get only etcd's error
+     * message. Our heap is no limit for a quorum of etcd members, so this member then stops instead.
+     */
+    private boolean reportShortage() {
+        if (state.alarms().isActive(AlarmRequest.NOSPACE)) {
+            return true;
         }
+        if (!quota.heap().hasSpace()) {
+            var cluster =
+                    new ClusterHealth(state.membership().members(), health.get().reports());
+            int etcd = 0;
+            int unknown = 0;
+            for (long id : cluster.voters()) {
+                var report = cluster.reports().get(id);
+                unknown += id != memberId && report == null ? 1 : 0;
+                etcd += report != null && !report.isMeasured() ? 1 : 0;
+            }
+            if (cluster.quorum() <= etcd) {
+                runtime.fail(new StartException("stopping, so that the etcd members can continue: "
+                        + quota.heap().shortage()));
+            }
+            if (cluster.quorum() <= etcd + unknown) {
+                return false;
+            }
+        }
+        LOG.atWarn().addKeyValue("reason", quota.shortage()).log("database space exceeded; raising the NOSPACE alarm");
+        return true;
     }
 }

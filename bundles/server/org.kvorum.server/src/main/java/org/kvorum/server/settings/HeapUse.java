@@ -22,6 +22,12 @@ public record HeapUse(MemoryBudget memory) {
         return memory.bytes(Share.DATA);
     }
 
+    /** Returns a message for operators: how much the data needs, and how to provide it. */
+    public String shortage() {
+        return "keys, their revisions and leases use " + (bytes() >> 20) + " MiB of the heap; their limit is "
+                + (limit() >> 20) + " MiB; " + MemoryBudget.advice(bytes());
+    }
+
     /**
      * Returns the largest key index with which a member can start. It is more than the member accepts from clients,
      * because its heap may have been larger before, and because a snapshot installation needs two indexes.

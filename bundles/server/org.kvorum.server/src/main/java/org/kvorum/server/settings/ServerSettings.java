@@ -210,7 +210,7 @@ public final class ServerSettings {
      * again at each start.
      */
     public int requestBytesMax(MemoryBudget memory) {
-        return requestBytesMax(get(Setting.MAX_REQUEST_BYTES), memory.heapBytes());
+        return requestBytesMax(get(Setting.MAX_REQUEST_BYTES), memory.baseBytes());
     }
 
     public static int requestBytesMax(long configured, long heapBytes) {

@@ -262,6 +262,7 @@ public final class Bootstrap {
                 place.remotes(),
                 0,
                 false,
+                false,
                 "",
                 this::accept);
     }
@@ -338,6 +339,7 @@ public final class Bootstrap {
                 List.of(),
                 start.index(),
                 choice.isOfEtcd(),
+                choice.isMigrating(),
                 older.versionInLog(),
                 this::accept);
     }

@@ -28,6 +28,7 @@ final class EngineChoice {
     private final ServerSettings options;
     private final EngineRecord record;
     private final boolean recorded;
+    private final boolean restored;
     private final boolean ofEtcd;
     private final StorageEngine engine;
 
@@ -40,7 +41,8 @@ final class EngineChoice {
         this.parts = parts;
         this.options = options;
         this.record = new EngineRecord(parts.environment().disk(), options.ownDirectory());
-        if (record.isRestored() && !parts.engine().name().equals(EngineRecord.ENGINE_OF_ETCD)) {
+        this.restored = record.isRestored();
+        if (restored && !parts.engine().name().equals(EngineRecord.ENGINE_OF_ETCD)) {
             receiveRestored();
         }
         this.recorded = record.read().isPresent();
@@ -107,6 +109,11 @@ final class EngineChoice {
     /** Returns whether an etcd has bootstrapped the data directory, if it has a log. */
     boolean isOfEtcd() {
         return ofEtcd;
+    }
+
+    /** Returns whether only etcd has used the data directory so far, if it has a log. */
+    boolean isMigrating() {
+        return ofEtcd && !recorded && !restored;
     }
 
     /**

@@ -29,6 +29,7 @@ import org.kvorum.server.state.StateFiles;
  * @param remotes the members of an existing cluster that this member joins; otherwise empty
  * @param snapshotIndex the index of the last snapshot
  * @param ofEtcd whether an etcd has bootstrapped the data directory
+ * @param migrating whether this is also the first start of Kvorum on it
  * @param versionInLog the highest cluster version that an applied entry after that snapshot has set, if it is above the
  *     current one; otherwise empty
  * @param accept makes the changes that the start needs. Run it after the last check that may reject the start, and
@@ -47,6 +48,7 @@ public record MemberData(
         List<MemberInfo> remotes,
         long snapshotIndex,
         boolean ofEtcd,
+        boolean migrating,
         String versionInLog,
         Runnable accept) {
     /** Returns whether the log has no entry of a leader: a bootstrap and a restore write the first term. */

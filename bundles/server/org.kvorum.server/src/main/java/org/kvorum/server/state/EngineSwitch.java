@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.EngineSwitchException;
@@ -45,7 +46,7 @@ public final class EngineSwitch {
     private final EngineRecord record;
     private final Snapshots snapshots;
     private final LongSupplier appliedIndex;
-    private final LongSupplier spareBytesPerKey;
+    private final IntToLongFunction missingBytes;
     private final StateLoops loops;
     private final Consumer<Throwable> failure;
 
@@ -85,7 +86,7 @@ public final class EngineSwitch {
      * Creates an object without a running switch.
      *
      * @param files the files of the member, which a switch updates
-     * @param spareBytesPerKey returns the free part of the data budget, divided by the number of keys
+     * @param missingBytes returns what the data budget lacks for an engine with this {@link Store#memoryBytesPerWrite}
      * @param failure called if it is unknown which engine holds the data
      */
     public EngineSwitch(
@@ -95,7 +96,7 @@ public final class EngineSwitch {
             EngineRecord record,
             Snapshots snapshots,
             LongSupplier appliedIndex,
-            LongSupplier spareBytesPerKey,
+            IntToLongFunction missingBytes,
             StateLoops loops,
             Consumer<Throwable> failure) {
         this.backend = backend;
@@ -104,7 +105,7 @@ public final class EngineSwitch {
         this.record = record;
         this.snapshots = snapshots;
         this.appliedIndex = appliedIndex;
-        this.spareBytesPerKey = spareBytesPerKey;
+        this.missingBytes = missingBytes;
         this.loops = loops;
         this.failure = failure;
     }
@@ -267,9 +268,9 @@ public final class EngineSwitch {
             made = null;
         }
         making = false;
-        long extra = (long) store.memoryBytesPerWrite() - backend.memoryBytesPerWrite();
-        if (isRunning(begun) && Math.max(0, spareBytesPerKey.getAsLong()) < extra) {
-            abort("the new engine needs " + extra + " more bytes of heap for each key; raise -Xmx, or delete keys");
+        long missing = missingBytes.applyAsLong(store.memoryBytesPerWrite());
+        if (isRunning(begun) && 0 < missing) {
+            abort("the new engine needs " + missing + " more bytes of heap for the keys; raise -Xmx, or delete keys");
         }
         if (!isRunning(begun)) {
             loops.blocking().execute(() -> discard(target, store));

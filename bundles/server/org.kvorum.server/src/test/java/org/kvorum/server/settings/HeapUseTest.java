@@ -14,7 +14,7 @@ class HeapUseTest {
     @Test
     void refusesDataBeforeTheHeapIsFull() {
         var heap = new HeapUse(memory);
-        memory.join().measureData(() -> 400 * MIB);
+        memory.join().measureData(() -> 500 * MIB);
         assertThat(heap.hasSpace()).isTrue();
         try (var second = memory.join()) {
             second.measureData(() -> 100 * MIB);

@@ -84,7 +84,7 @@ final class EngineSwitchTest {
             var member = cluster.found("m").member("m");
             putMany(member, 0, 500);
             assertRefused(
-                    member.maintenance().switchEngine("failing", Caller.process()), "more bytes of heap for each key");
+                    member.maintenance().switchEngine("failing", Caller.process()), "more bytes of heap for the keys");
             put(member, "k", "v");
         }
     }

@@ -437,7 +437,7 @@ class SnapshotInstallerTest {
                     new EngineRecord(environment.disk(), directory),
                     snapshots(backend, files),
                     backend::consistentIndex,
-                    () -> Long.MAX_VALUE,
+                    bytesPerWrite -> 0,
                     new StateLoops(applyLoop, background),
                     failed::complete);
         }
