@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps what is written until the connection is open, and the files have been checked on another thread. */
 final class ClientStart extends ChannelDuplexHandler {
-    private static final long HANDSHAKE_MILLIS = 10_000;
+    /** Below the limit of our server, so that a slow peer causes a timeout and not a closed connection. */
+    private static final long HANDSHAKE_MILLIS = 9_000;
 
     private final ClientTls tls;
     private final String host;

@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.itests.support.FaultProxy;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.tls.TestCertificates;
 import org.kvorum.tls.TestCertificates.Issued;
@@ -53,6 +55,30 @@ final class TlsTest {
             a.reach(b);
             b.reach(a);
             await("streams", () -> a.isActive(b) && b.isActive(a));
+        }
+    }
+
+    @Test
+    void requestsThatTimeOutDuringTheHandshakeShareOneConnection() throws Exception {
+        try (var a = node(0xa, "a", "127.0.0.1");
+                var b = node(0xb, "b", "127.0.0.1");
+                var proxy = FaultProxy.to(b.port())) {
+            var urls = List.of(proxy.url().replace("http:", "https:"));
+            var client = a.transport.client();
+            proxy.stall();
+            assertThatThrownBy(client.version(urls, Duration.ofMillis(1)).toCompletableFuture()::get);
+            await("the connection", () -> proxy.accepted() == 1);
+            for (int i = 0; i < 10; i++) {
+                assertThatThrownBy(client.version(urls, Duration.ofMillis(20)).toCompletableFuture()::get);
+            }
+
+            // The second request may have come before the first connection was open.
+            assertThat(proxy.accepted()).isLessThanOrEqualTo(2);
+            proxy.heal();
+            await("a response", () -> client.version(urls, Duration.ofMinutes(1))
+                    .handle((versions, failure) -> failure == null)
+                    .toCompletableFuture()
+                    .get());
         }
     }
 

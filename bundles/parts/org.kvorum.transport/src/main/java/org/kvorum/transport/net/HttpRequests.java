@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.MemberUrl;
@@ -59,7 +61,7 @@ public final class HttpRequests {
      *
      * @param timeout the time until the response must be complete
      * @return completes on the loop, exceptionally if there is no response; if the caller completes it, the connection
-     *     is closed
+     *     is closed, unless the request was not sent yet
      */
     public CompletableFuture<HttpReply> send(MemberUrl url, FullHttpRequest request, Duration timeout) {
         assert loop.executor().inEventLoop();
@@ -69,12 +71,12 @@ public final class HttpRequests {
         exchange.timer = loop.executor()
                 .schedule(
                         () -> exchange.fail(
-                                exchange.request != null
+                                exchange.channel == null
                                         ? loop.connectTimeout(url)
                                         : new TimeoutException("timeout awaiting response")),
                         timeout.toNanos(),
                         TimeUnit.NANOSECONDS);
-        exchange.reply.whenComplete((reply, failure) -> exchange.over(reply != null));
+        exchange.reply.whenComplete((reply, failure) -> exchange.over());
         if (closed) {
             exchange.fail(new IOException("transport is closed"));
             return exchange.reply;
@@ -103,12 +105,15 @@ public final class HttpRequests {
         Set.copyOf(open).forEach(Channel::close);
     }
 
-    private void keep(Pool pool, Channel channel) {
+    /** Keeps a connection for the next request. One that is still in its handshake is taken last. */
+    private void keep(Pool pool, Channel channel, boolean used) {
         var kept = idle.computeIfAbsent(pool, any -> new ArrayDeque<>());
         if (closed || IDLE_MAX <= kept.size()) {
             channel.close();
-        } else {
+        } else if (used) {
             kept.addLast(channel);
+        } else {
+            kept.addFirst(channel);
         }
     }
 
@@ -133,8 +138,23 @@ public final class HttpRequests {
 
     /** The last handler of a connection, also while it is idle. */
     private static final class Failures extends ChannelInboundHandlerAdapter {
+        final CompletableFuture<Void> handshake = new CompletableFuture<>();
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent done) {
+                Futures.complete(handshake, null, done.cause());
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            handshake.completeExceptionally(new IOException("connection was closed during the TLS handshake"));
+        }
+
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            handshake.completeExceptionally(cause);
             UnexpectedErrors.log("closing a peer connection after an error", cause);
             context.close();
         }
@@ -156,26 +176,45 @@ public final class HttpRequests {
         }
 
         void start(Channel connected) {
-            var sent = request;
-            if (sent == null || closed) {
-                // canceled while connecting
+            // Netty removes all handlers of a connection that has ended.
+            var state = (Failures) connected.pipeline().get(FAILURES);
+            if (state == null || closed) {
                 connected.close();
-                fail(new IOException("transport is closed"));
-                return;
-            }
-            if (connected.pipeline().get(FAILURES) == null) {
-                // Netty removes all handlers of a connection that has ended.
                 fail(new IOException("connection to " + url.text() + " was closed before the request was sent"));
                 return;
             }
-            request = null;
-            channel = connected;
             if (open.add(connected)) {
                 connected.closeFuture().addListener(done -> {
                     open.remove(connected);
                     lost(pool, connected);
                 });
             }
+            if (reply.isDone()) {
+                keep(pool, connected, false);
+                return;
+            }
+            channel = connected;
+            if (!url.secure()) {
+                state.handshake.complete(null);
+            }
+            // A handshake outlasts a request that times out. A peer with little CPU could otherwise never finish one.
+            state.handshake.whenComplete((done, failure) -> {
+                if (failure == null) {
+                    send(connected);
+                } else {
+                    channel = null;
+                    fail(failure);
+                    connected.close();
+                }
+            });
+        }
+
+        private void send(Channel connected) {
+            var sent = request;
+            if (sent == null) {
+                return;
+            }
+            request = null;
             connected.pipeline().addBefore(FAILURES, "response", new ResponseHandler(this));
             connected.writeAndFlush(sent).addListener(done -> {
                 if (!done.isSuccess()) {
@@ -190,7 +229,7 @@ public final class HttpRequests {
             context.pipeline().remove("response");
             channel = null;
             if (HttpUtil.isKeepAlive(response)) {
-                keep(pool, context.channel());
+                keep(pool, context.channel(), true);
             } else {
                 context.close();
             }
@@ -202,16 +241,18 @@ public final class HttpRequests {
         }
 
         /** Releases all resources of the exchange, after a success or a failure. */
-        void over(boolean answered) {
+        void over() {
             if (timer != null) {
                 timer.cancel(false);
+            }
+            if (channel != null && request != null) {
+                keep(pool, channel, false);
+            } else if (channel != null) {
+                channel.close();
             }
             if (request != null) {
                 request.release();
                 request = null;
-            }
-            if (!answered && channel != null) {
-                channel.close();
             }
         }
     }
