@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.junit;
 
+import org.kvorum.api.client.Client;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kvorum.settings.Setting;
@@ -13,16 +14,6 @@ import org.kvorum.settings.Setting;
  * @param cleaning what to clean up between tests that share the cluster
  */
 public record ClusterSettings(int members, Map<String, String> flags, CleanupMode cleaning) {
-    /**
-     * Settings for fast tests: elections take half a second instead of one; fsync is disabled, because a killed process
-     * does not lose data that the kernel has; leases may have a TTL of one second.
-     */
-    private static final Map<String, String> DEFAULTS = Map.of(
-            Setting.STORAGE_ENGINE.flag(), "memory",
-            Setting.UNSAFE_NO_FSYNC.flag(), "true",
-            Setting.HEARTBEAT_INTERVAL.flag(), "50",
-            Setting.ELECTION_TIMEOUT.flag(), "500");
-
     public ClusterSettings {
         if (members < 1) {
             throw new IllegalArgumentException("a cluster has at least one member, not " + members);
@@ -30,9 +21,24 @@ public record ClusterSettings(int members, Map<String, String> flags, CleanupMod
         flags = Map.copyOf(flags);
     }
 
-    /** Returns the default settings of a test cluster. */
+    /**
+     * Returns the default settings, for fast tests: elections take half a second instead of one; fsync is disabled,
+     * because a killed process does not lose data that the kernel has; leases may have a TTL of one second.
+     *
+     * @throws IllegalStateException if the client is on the module path, and this extension is not
+     */
     public static ClusterSettings of(int members) {
-        return new ClusterSettings(members, DEFAULTS, CleanupMode.NOTHING);
+        // Before the first use of an internal package, which the client's modules would hide.
+        if (Client.class.getModule().isNamed() && !ClusterSettings.class.getModule().isNamed()) {
+            throw new IllegalStateException("org.kvorum.client is on the module path, but the server is on the class"
+                    + " path; set <useModulePath>false</useModulePath> in maven-surefire-plugin");
+        }
+        var defaults = Map.of(
+                Setting.STORAGE_ENGINE.flag(), "memory",
+                Setting.UNSAFE_NO_FSYNC.flag(), "true",
+                Setting.HEARTBEAT_INTERVAL.flag(), "50",
+                Setting.ELECTION_TIMEOUT.flag(), "500");
+        return new ClusterSettings(members, defaults, CleanupMode.NOTHING);
     }
 
     /** Returns these settings with a flag, named without dashes. */

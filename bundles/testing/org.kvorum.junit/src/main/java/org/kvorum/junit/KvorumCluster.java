@@ -2,6 +2,7 @@
 package org.kvorum.junit;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +16,14 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.embed.KvorumConfig;
 
-/** The cluster of a test, with one or more members. Not thread-safe. */
+/**
+ * The cluster of a test, with one or more members. Not thread-safe.
+ *
+ * <p>A start, and the wait for a leader, may take 300 s. The system property {@code kvorum.junit.timeout} sets another
+ * number of seconds.
+ */
 public final class KvorumCluster implements AutoCloseable {
     private static final long POLL_NANOS = 5_000_000;
-
-    /** Twenty seconds, because other tests may slow down the machine. */
-    private static final int POLLS_MAX = 4_000;
 
     private final TestDirectory directory;
     private final List<TestMember> members;
@@ -68,11 +71,15 @@ public final class KvorumCluster implements AutoCloseable {
     }
 
     private static KvorumConfig config(ClusterSettings settings, TestDirectory directory, String name) {
-        var config = KvorumConfig.in(directory.of(name)).name(name);
+        var config = KvorumConfig.in(directory.of(name)).name(name).startTimeout(timeout());
         for (var flag : settings.flags().entrySet()) {
             config = config.flag(flag.getKey(), flag.getValue());
         }
         return config;
+    }
+
+    private static Duration timeout() {
+        return Duration.ofSeconds(Long.getLong("kvorum.junit.timeout", 300));
     }
 
     /** Returns the members, in the order of their names {@code m1}, {@code m2}, …. */
@@ -98,10 +105,10 @@ public final class KvorumCluster implements AutoCloseable {
     /**
      * Returns the leader. Waits until all other running members follow it.
      *
-     * @throws AssertionError if there is no leader within twenty seconds
+     * @throws AssertionError if there is no leader in time
      */
     public TestMember leader() {
-        for (int poll = 0; poll < POLLS_MAX; poll++) {
+        for (long left = timeout().toNanos(); left > 0; left -= POLL_NANOS) {
             var running = members.stream().filter(TestMember::isRunning).toList();
             var leader = running.stream()
                     .filter(candidate -> running.stream()

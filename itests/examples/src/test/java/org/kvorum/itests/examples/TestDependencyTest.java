@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +63,45 @@ class TestDependencyTest {
                 .content()
                 .contains("tests=\"2\" skipped=\"0\" failures=\"0\"");
         assertOnlyKvorumIsAdded(checkout.directory());
+    }
+
+    @Test
+    void aModuleThatRequiresTheClientIsToldToTestOnTheClassPath() throws IOException, InterruptedException {
+        assumeFalse(Checkout.isOffline(), "the project needs libraries that this build does not download");
+        var checkout = Checkout.named("module");
+        var junit = Page.of("embedding.md", "xml").with("org.kvorum.junit");
+        var client = junit.replace("org.kvorum.junit", "org.kvorum.client").replace("<scope>test</scope>", "");
+        var files = Map.of(
+                "pom.xml",
+                """
+                <project><modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>module</artifactId>
+                <version>1</version><properties><maven.compiler.release>17</maven.compiler.release></properties>
+                <dependencies>CLIENTS<dependency><groupId>org.junit.jupiter</groupId>
+                <artifactId>junit-jupiter</artifactId><version>JUPITER</version><scope>test</scope></dependency>
+                </dependencies></project>
+                """.replace("CLIENTS", client + junit)
+                        .replace("JUPITER", Test.class.getPackage().getImplementationVersion()),
+                "src/main/java/module-info.java",
+                "module example { requires org.kvorum.client; }",
+                "src/main/java/example/Application.java",
+                "package example; class Application {}",
+                "src/test/java/example/StartTest.java",
+                """
+                package example;
+                @org.kvorum.junit.KvorumTest
+                class StartTest { @org.junit.jupiter.api.Test void starts(java.net.URI endpoint) {} }
+                """);
+        for (var file : files.entrySet()) {
+            var path = checkout.directory().resolve(file.getKey());
+            Files.createDirectories(path.getParent());
+            Files.writeString(path, file.getValue());
+        }
+
+        assertThat(checkout.run("./mvnw test -Dmaven.test.failure.ignore"))
+                .contains("<useModulePath>false</useModulePath>")
+                .doesNotContain("IllegalAccessError");
+        assertThat(checkout.run("./mvnw test -Dsurefire.useModulePath=false"))
+                .contains("Tests run: 1, Failures: 0, Errors: 0");
     }
 
     /** Copies an example to {@code with}, and its build file without the dependency to {@code without}. */
