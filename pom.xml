@@ -129,6 +129,8 @@
     <!-- The default tier leaves out the tests with this tag. See itests/README.md. -->
     <excludedGroups>full</excludedGroups>
     <test.defaultTier>true</test.defaultTier>
+    <!-- The phase of tests that need the distribution. So "./mvnw test" leaves them out. -->
+    <test.late>integration-test</test.late>
     <!-- The timeout ends a test that hangs, and is far beyond what a busy machine needs; tests need no other limit. -->
     <test.settings>
       junit.jupiter.execution.timeout.default = 10 m
@@ -753,10 +755,12 @@
           <extensions>true</extensions>
           <executions>
             <!--
-              not bnd-process: that writes module-info.class into target/classes and breaks the next incremental javac
+              Not bnd-process: that writes module-info.class into target/classes and breaks the next incremental javac.
+              In an early phase, because other modules need the libraries that a bundle packs into its jar.
             -->
             <execution>
               <id>jar</id>
+              <phase>compile</phase>
               <goals>
                 <goal>jar</goal>
               </goals>
@@ -904,6 +908,7 @@
       <properties>
         <excludedGroups/>
         <test.defaultTier>false</test.defaultTier>
+        <kvorum.aot>true</kvorum.aot>
       </properties>
       <build>
         <pluginManagement>
@@ -965,7 +970,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dtest selects from both tiers. -->
+    <!-- -Dtest selects from both tiers, and other modules need not have such a test. -->
     <profile>
       <id>selected</id>
       <activation>
@@ -975,6 +980,8 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.late>test</test.late>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <!-- Skips the static checks of the default tier, never the tests. -->

@@ -63,7 +63,7 @@
         <artifactId>org.kvorum.embed.shaded</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- One per directory of bundles/; `./mvnw -pl itests/published test -Dkvorum.rewrite` writes them again. -->
+      <!-- One per directory of bundles/; `./mvnw -pl itests/published verify -Dkvorum.rewrite` rewrites them. -->
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.admin</artifactId>

@@ -18,6 +18,8 @@
   <properties>
     <kvorum.home>${project.build.directory}/kvorum</kvorum.home>
     <kvorum.deb>${project.build.directory}/deb</kvorum.deb>
+    <phase.prepare>prepare-package</phase.prepare>
+    <phase.assemble>package</phase.assemble>
     <!-- the archive and the package are not for a Maven repository -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -318,7 +320,7 @@
         <executions>
           <execution>
             <id>resolve</id>
-            <phase>process-resources</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>resolve</goal>
             </goals>
@@ -339,7 +341,7 @@
         <executions>
           <execution>
             <id>export</id>
-            <phase>package</phase>
+            <phase>${phase.assemble}</phase>
             <goals>
               <goal>export</goal>
             </goals>
@@ -353,7 +355,7 @@
           <!-- the export does not delete the files of an earlier export -->
           <execution>
             <id>clear</id>
-            <phase>prepare-package</phase>
+            <phase>${phase.prepare}</phase>
             <goals>
               <goal>run</goal>
             </goals>
@@ -366,7 +368,7 @@
           </execution>
           <execution>
             <id>assemble</id>
-            <phase>package</phase>
+            <phase>${phase.assemble}</phase>
             <goals>
               <goal>run</goal>
             </goals>
@@ -459,14 +461,15 @@
                 <echo file="${kvorum.home}/lib/build" message="${kvorum.build}${line.separator}"/>
                 <!--
                   the JVM caches for fast starts from this directory; they are not published, because they are only
-                  valid for one JDK and one path
+                  valid for one JDK and one path. The AOT caches take long, and need -Dkvorum.aot or -Pfull
                 -->
+                <condition property="caches.option" value="" else="--no-aot">
+                  <istrue value="${kvorum.aot}"/>
+                </condition>
                 <exec unless:set="kvorum.caches.skip" executable="sh" dir="${kvorum.home}" osfamily="unix">
                   <arg value="-c"/>
                   <!-- services and tests start without JAVA_HOME, and may then get another JDK -->
-                  <arg value="bin/kvorum create-caches; [ -z &quot;$JAVA_HOME&quot; ] || JAVA_HOME= bin/kvorum create-caches"/>
-                  <!-- -Dkvorum.aot.skip: with this JVM option, members get only the class-data cache -->
-                  <env if:set="kvorum.aot.skip" key="KVORUM_JAVA_OPTS" value="-Xshare:auto"/>
+                  <arg value="set -- bin/kvorum create-caches ${caches.option}; &quot;$@&quot;; [ -z &quot;$JAVA_HOME&quot; ] || JAVA_HOME= &quot;$@&quot;"/>
                 </exec>
               </target>
             </configuration>
@@ -540,8 +543,8 @@
         </executions>
       </plugin>
       <!--
-        The published files: index, archive and Debian package. They are built after the phase "package", so that
-        `./kvorum`, which builds only that far, starts faster.
+        The published files: index, archive and Debian package. They are built after the phase "package", which is
+        enough to run a member.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -662,4 +665,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For ./kvorum. It builds only up to the phase "compile", and so neither compiles tests nor resolves bundles. -->
+    <profile>
+      <id>run</id>
+      <properties>
+        <phase.prepare>process-resources</phase.prepare>
+        <phase.assemble>compile</phase.assemble>
+      </properties>
+    </profile>
+  </profiles>
 </project>

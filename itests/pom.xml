@@ -52,4 +52,20 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- Many modules have only tests, and Maven warns of an empty jar. -->
+      <resource>
+        <directory>${kvorum.root}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
 </project>

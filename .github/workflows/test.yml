@@ -78,6 +78,6 @@ jobs:
           java-version: 17
           cache: maven
       - run: >-
-          ./mvnw -B -ntp -Pquick -pl distro,:org.kvorum.junit -am package -Dkvorum.aot.skip
+          ./mvnw -B -ntp -Pquick -pl distro,:org.kvorum.junit -am package
           '-Dtest=SystemDiskTest,RealDiskTest,org/kvorum/junit/*Test' -Dsurefire.failIfNoSpecifiedTests=false
       - run: itests/platform/smoke

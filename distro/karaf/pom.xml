@@ -87,7 +87,7 @@
         <executions>
           <execution>
             <id>attach</id>
-            <phase>package</phase>
+            <phase>compile</phase>
             <goals>
               <goal>attach-artifact</goal>
             </goals>

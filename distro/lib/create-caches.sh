@@ -56,8 +56,8 @@ create() {
     [ "$program" != kvorum ] || mv -f "$scratch/early-classes" "$caches"
 }
 
-allows_aot && names='kvorum.jsa kvorum.aot' || names=kvorum.jsa
-has_aot && names="$names kvorumctl.aot" || names="$names kvorumctl.jsa"
+[ "$2" != --no-aot ] && allows_aot && names='kvorum.jsa kvorum.aot' || names=kvorum.jsa
+[ "$2" != --no-aot ] && has_aot && names="$names kvorumctl.aot" || names="$names kvorumctl.jsa"
 for name in $names; do
     program=${name%.*} jar=$home/lib/${name%.*}.jar new=$scratch/$name
     [ "$program" = kvorum ] || unset KVORUM_JAVA_OPTS # these are the options of members

@@ -89,6 +89,16 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>${test.late}</phase>
+          </execution>
+        </executions>
+      </plugin>
       <!--
         This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and
         two modules of clusters at once would overload a small machine.

@@ -222,6 +222,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>${test.late}</phase>
+          </execution>
+        </executions>
         <configuration>
           <argLine>${virtual.machine}</argLine>
           <systemPropertyVariables>

@@ -218,8 +218,12 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
+            <id>default-test</id>
+            <phase>${test.late}</phase>
+          </execution>
+          <execution>
             <id>secure</id>
-            <phase>test</phase>
+            <phase>${test.late}</phase>
             <goals>
               <goal>test</goal>
             </goals>

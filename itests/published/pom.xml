@@ -85,6 +85,16 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>${test.late}</phase>
+          </execution>
+        </executions>
+      </plugin>
       <!--
         This plugin never runs. Its dependencies only give the order of the build: the tests read the results of these
         modules, and of all bundles.

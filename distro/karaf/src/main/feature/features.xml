@@ -8,7 +8,7 @@
 <features name="kvorum-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="kvorum" version="${project.version}" description="A member of an etcd cluster">
     <feature version="${project.version}">kvorum-libraries</feature>
-    <!-- `./mvnw -pl itests/published test -Dkvorum.rewrite` updates this list. -->
+    <!-- `./mvnw -pl itests/published verify -Dkvorum.rewrite` updates this list. -->
     <bundle>mvn:org.kvorum/org.kvorum.api/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.api.client/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.auth/${project.version}</bundle>

@@ -45,8 +45,9 @@ public final class HelpText {
                   kvorum gateway | grpc-proxy
                     Start a proxy for clients. Each has its own --help.
 
-                  kvorum create-caches
+                  kvorum create-caches [--no-aot]
                     Create the JVM caches for a faster startup. Repeat it after an update of Kvorum or the JDK.
+                    --no-aot creates only the class-data caches, which takes less time.
 
                 """;
     }

@@ -27,7 +27,7 @@ record Listing(Path file, String begin, String end) {
                 Files.writeString(file, text.substring(0, from) + expected + text.substring(to));
             } else {
                 assertThat(text.substring(from, to))
-                        .as("%s; if the new one is right, run ./mvnw -pl itests/published test -Dkvorum.rewrite", file)
+                        .as("%s; to accept the new one, run ./mvnw -pl itests/published verify -Dkvorum.rewrite", file)
                         .isEqualTo(expected);
             }
         } catch (IOException e) {
