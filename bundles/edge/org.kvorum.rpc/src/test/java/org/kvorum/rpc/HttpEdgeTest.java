@@ -10,9 +10,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -30,7 +28,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +46,7 @@ import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.itests.support.Await;
+import org.kvorum.itests.support.FreePorts;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.rpc.fake.FakeMember;
@@ -536,7 +534,7 @@ final class HttpEdgeTest {
     @Test
     void servesMetricsOnASeparatePort() throws Exception {
         fixture.close();
-        int port = freePort();
+        int port = FreePorts.of(1)[0];
         fixture = new EdgeFixture(
                 new FakeMember(), Map.of("listen-metrics-urls", "http://127.0.0.1:" + port, "host-whitelist", "none"));
 
@@ -553,7 +551,7 @@ final class HttpEdgeTest {
     @Test
     void servesHttpOnASeparatePort() throws Exception {
         fixture.close();
-        int port = freePort();
+        int port = FreePorts.of(1)[0];
         fixture = new EdgeFixture(new FakeMember(), Map.of("listen-client-http-urls", "http://127.0.0.1:" + port));
 
         assertThat(send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/version"))
@@ -636,20 +634,5 @@ final class HttpEdgeTest {
 
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + fixture.port + path));
-    }
-
-    /**
-     * Returns a free port below the range for outgoing connections, so that none of these can take it before the test
-     * does.
-     */
-    private static int freePort() throws IOException {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 32_000);
-            try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (BindException taken) {
-                // Try the next port.
-            }
-        }
     }
 }

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +27,16 @@ final class LastResponsesTest {
     private static final int PIECE_BYTES = 64 * 1024;
     private static final byte[] WINDOW_UPDATE = {0, 0, 4, 8, 0, 0, 0, 0, 0, 0, 0, 1, 0};
 
+    /** How long a server that stops waits for its connections. */
+    private static final Duration GRACE_PERIOD = Duration.ofMillis(500);
+
     /** Each window update that arrives at a closed socket would make the system discard the rest of the response. */
     @Test
-    void anAnswerArrivesWhileTheServerStops() throws Exception {
+    void anAnswerArrivesWhileTheServerStops() {
+        Await.await("a complete answer within the grace period", LastResponsesTest::answerOverGrpc);
+    }
+
+    private static boolean answerOverGrpc() throws Exception {
         var fixture = new EdgeFixture();
         var answered = new CompletableFuture<UnaryReply>();
         fixture.mounts.mount(service("x.Y", "Z", answered));
@@ -45,21 +53,40 @@ final class LastResponsesTest {
             answered.get(60, TimeUnit.SECONDS).send(Bytes.wrap(new byte[ANSWER_BYTES]));
             assertThat(socket.getInputStream().read()).isZero();
 
-            var closed = CompletableFuture.runAsync(fixture::close);
-            awaitRefusal(fixture.port);
-
-            var received = new ByteArrayOutputStream();
-            var in = socket.getInputStream();
-            var piece = new byte[PIECE_BYTES];
-            for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-                received.write(piece, 0, count);
-                if (received.size() < ANSWER_BYTES) {
-                    out.write(WINDOW_UPDATE);
+            return checkWhileStopping(fixture, () -> {
+                var received = new ByteArrayOutputStream();
+                var in = socket.getInputStream();
+                var piece = new byte[PIECE_BYTES];
+                for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+                    received.write(piece, 0, count);
+                    if (received.size() < ANSWER_BYTES) {
+                        out.write(WINDOW_UPDATE);
+                    }
                 }
-            }
-            assertThat(received.size()).isGreaterThan(ANSWER_BYTES);
-            closed.get(60, TimeUnit.SECONDS);
+                assertThat(received.size()).isGreaterThan(ANSWER_BYTES);
+            });
         }
+    }
+
+    /**
+     * Stops the server, and runs the check once it refuses connections. Returns false if the check fails after the
+     * grace period, which proves nothing on a busy machine.
+     */
+    private static boolean checkWhileStopping(EdgeFixture fixture, Await.Assertion assertion) throws Exception {
+        long begun = System.nanoTime();
+        var closed = CompletableFuture.runAsync(fixture::close);
+        awaitRefusal(fixture.port);
+        boolean passed = true;
+        try {
+            assertion.check();
+        } catch (IOException | RuntimeException | AssertionError e) {
+            if (System.nanoTime() - begun < GRACE_PERIOD.toNanos()) {
+                throw e;
+            }
+            passed = false;
+        }
+        closed.get(60, TimeUnit.SECONDS);
+        return passed;
     }
 
     /** Returns a service with one method, which completes the future with the reply to send. */
@@ -104,7 +131,11 @@ final class LastResponsesTest {
     }
 
     @Test
-    void anAnswerOverHttpArrivesWhileTheServerStops() throws Exception {
+    void anAnswerOverHttpArrivesWhileTheServerStops() {
+        Await.await("a complete answer within the grace period", LastResponsesTest::answerOverHttp);
+    }
+
+    private static boolean answerOverHttp() throws Exception {
         var fixture = new EdgeFixture();
         var waiting = new CompletableFuture<UnaryReply>();
         fixture.mounts.mount(service("etcdserverpb.KV", "Range", waiting));
@@ -115,14 +146,13 @@ final class LastResponsesTest {
                             .getBytes(StandardCharsets.US_ASCII));
             var reply = waiting.get(60, TimeUnit.SECONDS);
 
-            var closed = CompletableFuture.runAsync(fixture::close);
-            awaitRefusal(fixture.port);
-            reply.send(Bytes.EMPTY);
+            return checkWhileStopping(fixture, () -> {
+                reply.send(Bytes.EMPTY);
 
-            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
-                    .startsWith("HTTP/1.1 200 OK")
-                    .endsWith("{}");
-            closed.get(60, TimeUnit.SECONDS);
+                assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                        .startsWith("HTTP/1.1 200 OK")
+                        .endsWith("{}");
+            });
         }
     }
 

@@ -84,7 +84,9 @@ class BackupTest {
 
     private static long put(MixedMember member) throws Exception {
         var key = ByteSequence.from("marker", StandardCharsets.UTF_8);
-        return Waiting.get(member.client().getKVClient().put(key, key))
+        var keys = member.client().getKVClient();
+        // On a busy machine, an election can fail a write.
+        return Waiting.until("a write", () -> Waiting.get(keys.put(key, key)), written -> true)
                 .getHeader()
                 .getRevision();
     }

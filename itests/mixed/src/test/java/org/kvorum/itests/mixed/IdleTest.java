@@ -26,7 +26,8 @@ class IdleTest {
 
     @Test
     void streamsOfAnIdleClusterStayOpen() throws Exception {
-        try (var cluster = MixedCluster.found(directory, List.of(Kind.ETCD, Kind.KVORUM, Kind.ETCD))) {
+        var kinds = List.of(Kind.ETCD, Kind.KVORUM, Kind.ETCD);
+        try (var cluster = MixedCluster.found(directory, kinds, kind -> MixedCluster.stableLeader())) {
             cluster.lead(cluster.first(Kind.ETCD));
             for (var member : cluster.members()) {
                 put(member, "before", "v");

@@ -12,6 +12,7 @@ import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,6 +32,12 @@ class JoinTest {
     @TempDir
     Path directory;
 
+    private static List<String> flags(Kind kind) {
+        var flags = new ArrayList<>(kind.eagerSnapshots());
+        flags.addAll(MixedCluster.stableLeader());
+        return flags;
+    }
+
     private static Kind other(Kind kind) {
         return kind == Kind.ETCD ? Kind.KVORUM : Kind.ETCD;
     }
@@ -40,7 +47,7 @@ class JoinTest {
     void learnerCatchesUpByTheLogAndLeads(Kind initialMember) throws Exception {
 
         var initialMembers = List.of(initialMember);
-        try (var cluster = MixedCluster.found(directory, initialMembers)) {
+        try (var cluster = MixedCluster.found(directory, initialMembers, kind -> MixedCluster.stableLeader())) {
             cluster.lead(cluster.first(initialMember));
             putMany(cluster.leader(), "before");
             var joined = cluster.join(other(initialMember));
@@ -60,7 +67,7 @@ class JoinTest {
     @EnumSource(names = {"ETCD", "KVORUM"})
     void learnerCatchesUpByASnapshotAndLeads(Kind leaderKind) throws Exception {
         var initialMembers = List.of(leaderKind);
-        try (var cluster = MixedCluster.found(directory, initialMembers, Kind::eagerSnapshots)) {
+        try (var cluster = MixedCluster.found(directory, initialMembers, JoinTest::flags)) {
             var leader = cluster.first(leaderKind);
             cluster.lead(leader);
             long lease = get(leader.client().getLeaseClient().grant(500)).getID();
@@ -95,7 +102,7 @@ class JoinTest {
     @EnumSource(names = {"ETCD", "KVORUM"})
     void memberThatWasAwayCatchesUpByASnapshot(Kind awayKind) throws Exception {
         var kinds = List.of(other(awayKind), other(awayKind), awayKind);
-        try (var cluster = MixedCluster.found(directory, kinds, Kind::eagerSnapshots)) {
+        try (var cluster = MixedCluster.found(directory, kinds, JoinTest::flags)) {
             var away = cluster.first(awayKind);
             var leader = cluster.first(other(awayKind));
             cluster.lead(leader);
@@ -117,7 +124,7 @@ class JoinTest {
     @EnumSource(names = {"ETCD", "KVORUM"})
     void membersExchangeEverythingOverTls(Kind leaderKind) throws Exception {
         var kinds = List.of(leaderKind, other(leaderKind), other(leaderKind));
-        try (var cluster = MixedCluster.foundWithTls(directory, kinds, Kind::eagerSnapshots)) {
+        try (var cluster = MixedCluster.foundWithTls(directory, kinds, JoinTest::flags)) {
             var leader = cluster.first(leaderKind);
             cluster.lead(leader);
             var away = cluster.first(other(leaderKind));

@@ -29,6 +29,14 @@ final class MixedCluster implements AutoCloseable {
         this.extraFlags = extraFlags;
     }
 
+    /**
+     * Returns flags for a test whose requests must not meet an election, even if a busy machine delays a member. A
+     * longer timeout would further raise the minimum TTL of leases, which is three seconds with this one.
+     */
+    static List<String> stableLeader() {
+        return List.of("--election-timeout=2000");
+    }
+
     /** Starts a new cluster with these members, and waits until all serve clients. */
     static MixedCluster found(Path directory, List<Kind> kinds) {
         return found(directory, kinds, kind -> List.of());

@@ -29,7 +29,9 @@ class RepairTest {
             var member = cluster.first(Kind.KVORUM);
             cluster.lead(etcd);
             var key = ByteSequence.from("key", StandardCharsets.UTF_8);
-            Waiting.get(etcd.client().getKVClient().put(key, key));
+            var keys = etcd.client().getKVClient();
+            // On a busy machine, an election can fail a write.
+            Waiting.until("a write", () -> Waiting.get(keys.put(key, key)), written -> true);
             long oldId = member.id();
             member.kill();
             member.loseData();

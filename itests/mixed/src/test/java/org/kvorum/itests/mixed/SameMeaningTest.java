@@ -35,7 +35,8 @@ class SameMeaningTest {
 
     @Test
     void unusualBytesAndTokensMeanTheSameToAllMembers() throws Exception {
-        try (var cluster = MixedCluster.found(directory, List.of(Kind.OLDER_ETCD, Kind.ETCD, Kind.KVORUM))) {
+        var kinds = List.of(Kind.OLDER_ETCD, Kind.ETCD, Kind.KVORUM);
+        try (var cluster = MixedCluster.found(directory, kinds, kind -> MixedCluster.stableLeader())) {
             var kvorum = cluster.first(Kind.KVORUM);
             cluster.lead(kvorum);
             cluster.awaitClusterVersion(Kind.OLDER_ETCD.release());

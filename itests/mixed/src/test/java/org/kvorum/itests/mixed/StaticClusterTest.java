@@ -18,18 +18,22 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
 /** New clusters with members of both kinds. */
 @Needs(Program.ETCD)
 class StaticClusterTest {
+    private static final Duration SHORT_TTL = Duration.ofSeconds(3);
+
     @TempDir
     Path directory;
 
@@ -41,17 +45,21 @@ class StaticClusterTest {
     @ParameterizedTest
     @MethodSource("births")
     void everyMemberServesWithEachLeader(List<Kind> kinds) throws Exception {
-        try (var cluster = MixedCluster.found(directory, kinds)) {
+        try (var cluster = MixedCluster.found(directory, kinds, kind -> MixedCluster.stableLeader())) {
             checkMembersAndVersions(cluster);
             for (var leader : cluster.members()) {
                 cluster.lead(leader);
+                // These leases expire during the other checks.
+                for (var member : cluster.members()) {
+                    Await.await("the key of a short lease is read", () -> putWithShortLease(member));
+                }
                 for (var member : cluster.members()) {
                     checkWriteReadWatch(member, leader);
                     checkLease(member, leader);
                     checkLock(member, leader);
                 }
+                cluster.members().forEach(StaticClusterTest::awaitShortLeaseExpiry);
             }
-            checkLeaseRunsOut(cluster);
             cluster.lead(cluster.first(Kind.ETCD));
             checkConsole(cluster.first(Kind.KVORUM));
             cluster.checkEqual();
@@ -178,29 +186,31 @@ class StaticClusterTest {
         get(member.client().getLeaseClient().revoke(second));
     }
 
-    private static void checkLeaseRunsOut(MixedCluster cluster) throws Exception {
-        for (var leader : cluster.members()) {
-            cluster.lead(leader);
-            for (var member : cluster.members()) {
-                long id = get(member.client().getLeaseClient().grant(2)).getID();
-                get(member.client()
-                        .getKVClient()
-                        .put(
-                                bytes("short/" + member.name()),
-                                bytes("v"),
-                                PutOption.builder().withLeaseId(id).build()));
-                assertThat(get(member.client().getKVClient().get(bytes("short/" + member.name())))
-                                .getCount())
-                        .isEqualTo(1);
+    /** Returns false if a busy machine took longer than the TTL to put and read the key. */
+    private static boolean putWithShortLease(MixedMember member) throws Exception {
+        var leases = member.client().getLeaseClient();
+        var keys = member.client().getKVClient();
+        var key = bytes("short/" + member.name());
+        long begun = System.nanoTime();
+        long id = get(leases.grant(SHORT_TTL.toSeconds())).getID();
+        var leased = PutOption.builder().withLeaseId(id).build();
+        try {
+            get(keys.put(key, bytes("v"), leased));
+            if (get(keys.get(key)).getCount() == 1) {
+                return true;
             }
-            for (var member : cluster.members()) {
-                Waiting.until(
-                        "the key of a lease that ran out is gone",
-                        () -> get(member.client().getKVClient().get(bytes("short/" + member.name())))
-                                .getCount(),
-                        count -> count == 0);
-            }
+        } catch (ExecutionException e) {
+            assertThat(e).hasStackTraceContaining("requested lease not found");
         }
+        var age = Duration.ofNanos(System.nanoTime() - begun);
+        assertThat(age).as("the age of a lease whose key is missing").isGreaterThanOrEqualTo(SHORT_TTL);
+        return false;
+    }
+
+    private static void awaitShortLeaseExpiry(MixedMember member) {
+        var keys = member.client().getKVClient();
+        var key = bytes("short/" + member.name());
+        Waiting.until("the key of an expired lease is gone", () -> get(keys.get(key)), read -> read.getCount() == 0);
     }
 
     static void put(MixedMember member, String key, String value) throws Exception {

@@ -22,7 +22,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -275,21 +274,18 @@ class HostileEnvironmentTest {
         return count;
     }
 
-    private void startWith(String javaOptions) throws IOException {
+    private void startWith(String javaOptions) {
         startAfter("export KVORUM_JAVA_OPTS='" + ShortLived.JAVA_OPTIONS + " " + javaOptions + "'");
     }
 
     /** Starts the member from a shell that has run a command first, for example to set limits. */
-    private void startAfter(String command) throws IOException {
+    private void startAfter(String command) {
         prepareAfter(command);
         member.start();
     }
 
-    private void prepareAfter(String command) throws IOException {
-        var script = directory.resolve("start");
-        Files.writeString(script, "#!/bin/sh\n" + command + "\nexec '" + MemberProcess.program() + "' \"$@\"\n");
-        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-        member.setProgram(script);
+    private void prepareAfter(String command) {
+        member.setShellCommands(command + "\nexec \"$@\"");
     }
 
     private void put() throws IOException, InterruptedException {

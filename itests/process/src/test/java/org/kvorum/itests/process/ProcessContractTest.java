@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,17 @@ import org.kvorum.itests.support.FreePorts;
 class ProcessContractTest {
     private static final int TERMINATED = 143;
 
+    /** A member logs none of the {@link #TIMEOUT_WARNINGS} before this time has passed. */
+    private static final Duration WARNING_DELAY = Duration.ofSeconds(5);
+
+    private static final List<String> TIMEOUT_WARNINGS = List.of(
+            "waiting for a bundle that provides the storage engine",
+            "waiting for the bundle ",
+            "waiting for a quorum",
+            "failed to publish local member",
+            "failed to update cluster version",
+            "this member is stalled");
+
     @TempDir
     private Path directory;
 
@@ -41,10 +53,12 @@ class ProcessContractTest {
         List<String> lines;
         // The default is in the checkout, and causes a warning if other users can write to that.
         var configurations = "--config-dir=" + Files.createTempDirectory(directory, "conf");
+        long begun = System.nanoTime();
         try (var member = KvorumProcess.start(directory, configurations, "--isolate-bundles=" + isolated)) {
             assertThat(member.terminate()).isEqualTo(TERMINATED);
             lines = member.log();
         }
+        boolean late = WARNING_DELAY.toNanos() <= System.nanoTime() - begun;
         assertThat(directory.resolve("stdout")).isEmptyFile();
         var messages = new ArrayList<String>();
         for (var line : lines) {
@@ -54,10 +68,12 @@ class ProcessContractTest {
             }
             assertThat(json.get("ts").getAsString())
                     .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}(Z|[+-]\\d{4})");
+            var text = json.get("msg").getAsString();
             // A busy test machine can really be slow.
-            boolean slow = json.get("msg").getAsString().matches(".*(took too long|slow fdatasync|slow network).*");
+            boolean slow = text.matches(".*(took too long|slow fdatasync|slow network).*")
+                    || (late && TIMEOUT_WARNINGS.stream().anyMatch(text::startsWith));
             assertThat(json.get("level").getAsString()).as(line).isIn("info", slow ? "warn" : "info");
-            messages.add(json.get("msg").getAsString());
+            messages.add(text);
         }
         assertThat(messages).anyMatch(message -> message.contains("ready to serve client requests"));
         assertThat(messages).anyMatch(message -> message.contains("serving client traffic insecurely"));

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -18,13 +19,21 @@ import java.util.concurrent.ThreadLocalRandom;
  * by listening on their first port. Thread-safe.
  */
 public final class FreePorts {
-    private static final int PORT_MIN = 12_000;
-    private static final int PORT_MAX = 32_000;
-    private static final int BLOCK_SIZE = 200;
+    /** Above the fixed ports of the commands in the docs. */
+    private static final int PORT_MIN = 4_400;
+
+    /** Embedded servers and the benchmarks choose their ports from here on, and ignore the claims. */
+    private static final int PORT_MAX = 12_000;
+
+    private static final int BLOCK_SIZE = 100;
     private static final int BLOCKS = (PORT_MAX - PORT_MIN) / BLOCK_SIZE;
 
     /** Older claims are released, so that a long run leaves blocks for other JVMs. */
     private static final int CLAIMS_MAX = 10;
+
+    /** Browsers refuse to connect to these ports. */
+    private static final Set<Integer> BLOCKED =
+            Set.of(5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080);
 
     private static final Deque<ServerSocket> CLAIMS = new ArrayDeque<>();
 
@@ -57,6 +66,9 @@ public final class FreePorts {
 
     private static void hold(InetAddress host, List<ServerSocket> held) throws IOException {
         int port = nextPort();
+        if (BLOCKED.contains(port)) {
+            return;
+        }
         try {
             held.add(new ServerSocket(port, 1, host));
         } catch (BindException taken) {

@@ -37,6 +37,7 @@ public final class MemberProcess implements AutoCloseable {
 
     private final Path directory;
     private Path program = program();
+    private List<String> launcher = List.of();
     private List<String> flags;
     private Map<String, String> variables = Map.of();
     private final String failPoints = "127.0.0.1:" + FreePorts.of(1)[0];
@@ -116,16 +117,22 @@ public final class MemberProcess implements AutoCloseable {
         variables = Map.copyOf(next);
     }
 
-    /**
-     * Changes the program of the next start, for example to a script that sets limits and then runs {@link #program()}.
-     */
+    /** Changes the program of the next start. */
     public void setProgram(Path next) {
         program = next;
     }
 
+    /**
+     * Starts the program through shell commands, which end with {@code exec "$@"}. A new script file could fail with
+     * "Text file busy": a process that another thread forks inherits the descriptor through which it is written.
+     */
+    public void setShellCommands(String commands) {
+        launcher = List.of("/bin/sh", "-c", commands, "sh");
+    }
+
     /** Starts the process and returns at once. */
     public void spawn() {
-        var command = new ArrayList<String>();
+        var command = new ArrayList<>(launcher);
         command.add(program.toString());
         command.addAll(flags);
         var builder = new ProcessBuilder(command).directory(directory.toFile());

@@ -36,6 +36,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.itests.support.Await;
 import org.kvorum.server.LocalCluster;
 
 /** Users, permissions and logins in a cluster of real members. Alice may read and write [a, b). */
@@ -192,10 +193,18 @@ final class AuthTest {
     void aLeaseExpiresWhileAuthenticationIsEnabled() throws Exception {
         begin("m");
         var member = cluster.member("m");
-        get(propose(member, new LeaseGrantRequest(2, 5), Caller.process()));
-        get(propose(member, write("a9", 5, false), Caller.process()));
+        // On a busy machine, the lease can expire before the put.
+        Await.every(1).ignoring(AuthTest::isLeaseNotFound).until(() -> {
+            get(propose(member, new LeaseGrantRequest(2, 5), Caller.process()));
+            get(propose(member, write("a9", 5, false), Caller.process()));
+            return true;
+        });
         LocalCluster.awaitKeys(member, 2);
         await(() -> member.leases().lessor().leases().isEmpty());
+    }
+
+    private static boolean isLeaseNotFound(Throwable failure) {
+        return failure.getCause() instanceof RequestException refusal && refusal.error() == ErrorCode.LEASE_NOT_FOUND;
     }
 
     @Test

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.MemberProcess;
 
 /**
  * Three members with the flags of their unit files, from a user's point of view. Every test leaves all three running.
@@ -39,7 +40,9 @@ class ClusterTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        cluster = KvorumCluster.start(directory, 3);
+        // Otherwise a leader that a busy machine slows down transfers its leadership by itself.
+        var flags = MemberProcess.isEtcd() ? new String[0] : new String[] {"--leader-placement=false"};
+        cluster = KvorumCluster.start(directory, 3, flags);
     }
 
     @AfterAll

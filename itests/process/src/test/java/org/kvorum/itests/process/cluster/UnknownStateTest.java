@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
@@ -45,12 +44,8 @@ class UnknownStateTest {
     void memberServesWhileItsDirectoriesAreInaccessible() throws Exception {
         try (var cluster = KvorumCluster.prepare(directory, 1, "--auto-repair", "--scrub-interval=1s")) {
             var member = cluster.member(0);
-            var script = Files.writeString(
-                    directory.resolve("unprivileged"),
-                    "#!/bin/sh\n[ $(id -u) != 0 ] || drop='setpriv --bounding-set=-dac_override,-dac_read_search'\n"
-                            + "exec $drop '" + MemberProcess.program() + "' \"$@\"\n");
-            chmod(script, "rwx------");
-            member.process().setProgram(script);
+            var drop = "[ $(id -u) != 0 ] || drop='setpriv --bounding-set=-dac_override,-dac_read_search'";
+            member.process().setShellCommands(drop + "\nexec $drop \"$@\"");
             member.start();
             var snap = member.unit().dataDirectory().resolve("member/snap");
 
