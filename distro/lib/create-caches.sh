@@ -31,29 +31,13 @@ train() { # OPTION...: a training run of $program. For kvorumctl, a member start
     member '' -XX:TieredStopAtLevel=1 -jar "$home/lib/kvorum.jar" env KVORUM_ARCHIVE=no "KVORUM_JAVA_HOME=$java_home" \
         "JDK_JAVA_OPTIONS=$(printf '"%s" ' "$jvm/all.options" "$@" -Dkvorumctl.training=true)" "$home/bin/kvorumctl"
 }
-# Lists the methods with 256 calls during common requests, or 4,096 during a start. The JVM prints each 128th call.
-# The cache cannot list lambdas, and the JVM cannot read the names of methods that are named like its commands.
-find_hot_methods() {
-    train "$@" "$jvm/training-hot-methods.options" || return
-    awk 'BEGIN { weight = 1 } /common requests begin/ { weight = 16 } /common requests end/ { weight = 0 }
-        $2 == "[call" && $3 == "level=2" && $4 ~ /^\[[^ "]*\)[^ "]*\]$/ { events[$4] += weight }
-        END { for (method in events) if (events[method] >= 32) print method }' "$caches/$name.log" |
-        grep -Ev '/0x|^\[org\.kvorum\.launcher|\.(bool|exclude|inline|log|option|print)\(' |
-        sed -E 's,^\[(.*)\]$,\1,; s,\.,/,g; s,/([^/(]*\(),.\1,' | sort >"$caches/hot-methods"
-    [ -s "$caches/hot-methods" ] && sed 's/^/compileonly /' "$caches/hot-methods" >"$scratch/commands"
-}
 create() {
     [ "$name" = "$program.aot" ] || { train -XX:TieredStopAtLevel=1 "-XX:ArchiveClassesAtExit=$new"; return; }
     set -- "$jvm/aot.options"
-    if [ "$program" = kvorum ]; then
-        set -- "$@" "$jvm/training.options" "-Xlog:class+init:file=\"$scratch/initialized\":none:filecount=0"
-        find_hot_methods "$@" || return
-        set -- "$@" "$jvm/training-record.options" "-XX:CompileCommandFile=$scratch/commands"
-    fi
+    [ "$program" != kvorum ] || set -- "$@" "$jvm/training.options"
     train "$@" -XX:AOTMode=record "-XX:AOTConfiguration=$scratch/recorded" &&
         run "$program" '' "$jvm/aot.options" -XX:AOTMode=create "-XX:AOTConfiguration=$scratch/recorded" \
-            "-XX:AOTCache=$new" -jar "$jar" || return
-    [ "$program" != kvorum ] || mv -f "$scratch/early-classes" "$caches"
+            "-XX:AOTCache=$new" -jar "$jar"
 }
 
 [ "$2" != --no-aot ] && allows_aot && names='kvorum.jsa kvorum.aot' || names=kvorum.jsa

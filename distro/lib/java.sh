@@ -97,27 +97,6 @@ find_memory() {
     done 2>/dev/null </proc/self/cgroup || true
 }
 
-# Returns whether a control group limits this process to one CPU or less, or gives it less than the default weight on a
-# machine whose CPUs are all busy. $1 is the directory that has proc and sys.
-has_little_cpu() {
-    while IFS=: read -r _ controller group; do
-        case ,$controller, in ,,) ;; *,cpu,*) controller=/cpu ;; *) continue ;; esac
-        group=$1/sys/fs/cgroup$controller${group%/}
-        while [ "$group" != "$1/sys/fs" ]; do
-            { read -r quota period <"$group/cpu.max" ||
-                { read -r quota <"$group/cpu.cfs_quota_us" && read -r period <"$group/cpu.cfs_period_us"; }; } &&
-                [ "$quota" -gt 0 ] && [ "$quota" -le "$period" ] && return
-            if { read -r weight <"$group/cpu.weight" && [ "$weight" -lt 100 ]; } ||
-                { read -r weight <"$group/cpu.shares" && [ "$weight" -lt 1024 ]; }; then
-                read -r _ _ _ running _ <"$1/proc/loadavg" &&
-                    [ "${running%/*}" -gt "$(grep -c '^cpu[0-9]' "$1/proc/stat")" ] && return
-            fi
-            group=${group%/*}
-        done
-    done 2>/dev/null <"$1/proc/self/cgroup" || return
-    false
-}
-
 # exec_java PROGRAM CACHE ARGUMENT...: replaces this process with Java. Later options override earlier ones.
 exec_java() {
     program=$1 cache=$2 jvm=@$home/lib/jvm

@@ -26,7 +26,6 @@ import org.kvorum.launcher.framework.OsgiContainer;
 import org.kvorum.launcher.framework.StopSignal;
 import org.kvorum.launcher.plugins.Plugins;
 import org.kvorum.launcher.trust.TrustedPaths;
-import org.kvorum.launcher.warmup.EarlyClasses;
 import org.kvorum.launcher.warmup.TrainingRun;
 import org.kvorum.settings.Setting;
 import org.kvorum.sockets.NetworkDefaults;
@@ -130,14 +129,6 @@ public final class Main {
 
     /** The run of a real member, as opposed to a {@link TrainingRun}. */
     private static final class NormalRun implements LifecycleListener {
-        @Override
-        public void beforeSharedClasses() {
-            var trained = System.getProperty("kvorum.trained", "");
-            if (!trained.isEmpty()) {
-                EarlyClasses.initialize(Path.of(trained, "early-classes"));
-            }
-        }
-
         @Override
         public void ready() {
             ServiceManager.ready();

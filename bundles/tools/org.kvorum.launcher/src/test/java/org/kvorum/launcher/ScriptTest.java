@@ -137,43 +137,6 @@ class ScriptTest {
         assertThat(ended.out()).startsWith("etcd Version: 3.7.5\nGit SHA: ");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            0::/pod/member   | pod/member/cpu.max   | 25000 100000  | 1    | true
-            0::/pod/member   | pod/cpu.max          | 100000 100000 | 1    | true
-            0::/             | cpu.max              | 200000 100000 | 1    | false
-            0::/             | cpu.max              | max 100000    | 9999 | false
-            0::/             | cpu.weight           | 10            | 9999 | true
-            0::/             | cpu.weight           | 10            | 1    | false
-            0::/             | cpu.weight           | 100           | 9999 | false
-            2:cpu,cpuacct:/a | cpu/cpu.cfs_quota_us | 25000         | 1    | true
-            2:cpu:/          | cpu/cpu.cfs_quota_us | -1            | 1    | false
-            2:cpu:/a         | cpu/a/cpu.shares     | 256           | 9999 | true
-            2:cpuset:/a      | cpu/a/cpu.shares     | 256           | 9999 | false
-            """)
-    void findsOutWhetherThereIsLittleCpu(
-            String group, String file, String content, int running, boolean little, @TempDir Path root)
-            throws Exception {
-        var files = Map.of(
-                "proc/self/cgroup",
-                group,
-                "proc/stat",
-                "cpu 2\ncpu0 1\ncpu1 1",
-                "proc/loadavg",
-                "0.00 0.00 0.00 " + running + "/9999 1",
-                "sys/fs/cgroup/cpu/cpu.cfs_period_us",
-                "100000",
-                "sys/fs/cgroup/" + file,
-                content);
-        for (var each : files.entrySet()) {
-            Files.createDirectories(root.resolve(each.getKey()).getParent());
-            Files.writeString(root.resolve(each.getKey()), each.getValue() + "\n");
-        }
-        var script = "home=$PWD; . lib/java.sh; has_little_cpu \"$0\"";
-        assertThat(finish(start(Path.of("sh"), Map.of(), "-c", script, root.toString())))
-                .isEqualTo(new Ended(little ? 0 : 1, "", ""));
-    }
-
     @Test
     void helpListsEveryFlag() throws Exception {
         var ended = run(Map.of(), "--help");
@@ -215,7 +178,6 @@ class ScriptTest {
     /** Prints its arguments, and writes the files of a training run. */
     private static final String TRAINING_JDK = """
             eval "set -- $JDK_JAVA_OPTIONS \\"\\$@\\""
-            call() { for n in $(seq "$1"); do echo "0.1: [call level=2 [$2] @-1 queues=0,0]"; done; }
             while [ $# -gt 0 ]; do
                 case $1 in
                 env) exec "$@" ;;
@@ -223,13 +185,6 @@ class ScriptTest {
                 -XX:AOTMode=on | -Xshare:on) [ ! -e "$0.rejects" ] || exit 1 ;;
                 -XX:AOTCache=*) [ -z "$creates" ] || echo made >"${1#*=}" ;;
                 -XX:ArchiveClassesAtExit=*) echo made >"${1#*=}" ;;
-                -Dkvorum.training=*) echo made >"${1#*=}/early-classes" ;;
-                @*/training-hot-methods.options)
-                    call 32 'a.Start.often()V'; call 31 'a.Start.rarely()V'
-                    echo '{"msg":"common requests begin"}'
-                    call 2 'a.Put.often(La/Key;)[B'; call 1 'a.Put.rarely()V'; call 2 'a.Put.log()V'
-                    echo '{"msg":"common requests end"}'
-                    call 99 'a.Stop.often()V' ;;
                 esac
                 printf '%s\\n' "$1"
                 shift
@@ -280,6 +235,19 @@ class ScriptTest {
         assertThat(argumentsOf("kvorum", variables)).doesNotContain(prefix);
     }
 
+    @Test
+    void theAotCachesCanBeLeftOut(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 25, TRAINING_JDK);
+        var variables = Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null");
+        assertThat(run(variables, "create-caches", "--no-aot").status()).isZero();
+
+        for (var program : List.of("kvorum", "kvorumctl")) {
+            assertThat(argumentsOf(program, variables))
+                    .contains(program + ".jsa")
+                    .doesNotContain("AOT");
+        }
+    }
+
     /** JDK 17 would crash. */
     @Test
     void aTruncatedCacheIsNotPassedToJdk17(@TempDir Path jdk) throws Exception {
@@ -297,18 +265,14 @@ class ScriptTest {
         fakeJdk(jdk, 25, TRAINING_JDK);
         assertThat(finish(createCaches(jdk)).status()).isZero();
         var caches = jvmCaches("25");
-        assertThat(caches.resolve("hot-methods")).hasContent("a/Put.often(La/Key;)[B\na/Start.often()V");
 
         var variables = new HashMap<>(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
-        variables.put("KVORUM_JAVA_OPTS", "-XX:+AOTCompileEagerly");
-        assertThat(run(variables).out())
-                .contains("-XX:AOTCache=" + caches, "-Dkvorum.trained=" + caches)
-                .doesNotContain("SharedArchiveFile");
+        assertThat(run(variables).out()).contains("-XX:AOTCache=" + caches).doesNotContain("SharedArchiveFile");
 
         variables.put("KVORUM_JAVA_OPTS", "-javaagent:agent.jar");
         assertThat(run(variables).out())
                 .contains("-XX:SharedArchiveFile=" + caches)
-                .doesNotContain("AOT", "aot.options", "kvorum.trained");
+                .doesNotContain("AOT", "aot.options");
 
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
         assertThat(run(variables).out()).contains("-jar").doesNotContain("lib/cache");

@@ -5,9 +5,6 @@ import org.osgi.framework.BundleContext;
 
 /** Follows the start and the stop of a {@link OsgiContainer}. */
 public interface LifecycleListener {
-    /** Called before the framework is created, if its bundles will use the classes of the class path. */
-    default void beforeSharedClasses() {}
-
     /** Called once when clients are served, on its own thread, which may block. */
     void ready();
 

@@ -156,9 +156,6 @@ public final class OsgiContainer {
         }
         var scratch = slot.emptyTempDirectory();
         ensureTemporaryDirectory(scratch);
-        if (!isolated) {
-            listener.beforeSharedClasses();
-        }
         var connector = isolated ? null : connector();
         var framework =
                 new org.apache.felix.framework.FrameworkFactory().newFramework(settings(slot, scratch), connector);

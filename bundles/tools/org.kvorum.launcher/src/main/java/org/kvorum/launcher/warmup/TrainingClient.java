@@ -18,8 +18,6 @@ import org.kvorum.api.transport.PeerClient;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.text.HostPort;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the requests of a {@link TrainingRun}, one after the other. The field numbers are those of etcd's
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * @param times how often requests are repeated
  */
 record TrainingClient(URI url, int times) {
-    private static final Logger LOG = LoggerFactory.getLogger(TrainingClient.class);
     private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
     private static final int LARGE_VALUE_BYTES = 10_000;
     private static final int LARGE_VALUES = 120;
@@ -121,13 +118,10 @@ record TrainingClient(URI url, int times) {
         void send(int round) throws IOException;
     }
 
-    /** {@code lib/create-caches.sh} counts the calls of methods between these two log lines. */
     private void repeat(Requests requests) throws IOException {
-        LOG.info("common requests begin");
         for (int round = 0; round < times; round++) {
             requests.send(round);
         }
-        LOG.info("common requests end");
     }
 
     /** Returns a transaction that writes a key if its revision is greater than 0, and reads it otherwise. */

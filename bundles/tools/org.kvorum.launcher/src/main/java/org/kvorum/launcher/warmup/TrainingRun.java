@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * common kind, and the process exits. {@code lib/create-caches.sh} starts it, and takes the cache that the JDK writes.
  *
  * <p>The class-data cache needs a short training run with a single member. The full training run also has clusters and
- * a snapshot transfer, and repeats the common requests, because the script finds the hot methods by their calls. It
- * writes the {@link EarlyClasses}.
+ * a snapshot transfer, and repeats the common requests, so that the JVM records their methods.
  *
  * <p>For {@code bin/kvorumctl}, the member only serves the training run of that command, in a child process.
  */
@@ -135,8 +134,6 @@ public final class TrainingRun implements LifecycleListener {
             if (training) {
                 restart(context, "http").get();
                 cluster(context, "http");
-                // The classes for TLS, the gateway and the platform come later: many members never need them.
-                EarlyClasses.write(directory.resolve("initialized"), directory.resolve("early-classes"));
                 cluster(context, "https");
             }
             var secure = restart(context, "https");
