@@ -394,9 +394,8 @@
                 <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
                 <!--
-                  a jar that only has a manifest, with the class path and access to JDK packages. Xodus needs such a
-                  package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go,
-                  and the launcher to end by a signal.
+                  a jar that only has a manifest, with the class path and access to java.lang, which the launcher
+                  needs to end by a signal
                 -->
                 <path id="classes">
                   <fileset dir="${kvorum.home}" includes="lib/*.jar"/>
@@ -412,7 +411,7 @@
                   <manifest>
                     <attribute name="Main-Class" value="org.kvorum.launcher.Main"/>
                     <attribute name="Class-Path" value="${kvorum.classes}"/>
-                    <attribute name="Add-Opens" value="java.base/java.lang java.base/sun.security.ssl"/>
+                    <attribute name="Add-Opens" value="java.base/java.lang"/>
                     <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>

@@ -16,8 +16,8 @@
   <description>TLS for clients and peers, with certificate reloading</description>
 
   <properties>
-    <!-- Only the second compiler is fast enough to generate many keys. The package is open as in the distribution. -->
-    <test.compiler>-XX:+TieredCompilation --add-opens=java.base/sun.security.ssl=ALL-UNNAMED</test.compiler>
+    <!-- Only the second compiler is fast enough to generate many keys. -->
+    <test.compiler>-XX:+TieredCompilation</test.compiler>
   </properties>
 
   <dependencies>

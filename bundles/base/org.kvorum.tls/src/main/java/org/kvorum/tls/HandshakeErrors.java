@@ -20,7 +20,8 @@ final class HandshakeErrors {
     private static final Map<String, String> ALERTS = Map.of(
             "certificate_revoked", "revoked certificate",
             "certificate_expired", "expired certificate",
-            "certificate_unknown", "unknown certificate",
+            // The JDK sends it where Go sends bad_certificate, and scripts search for that text.
+            "certificate_unknown", "bad certificate",
             "unknown_ca", "unknown certificate authority",
             "protocol_version", "protocol version not supported");
 

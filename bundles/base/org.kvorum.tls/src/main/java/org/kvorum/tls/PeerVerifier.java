@@ -140,9 +140,9 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         }
     }
 
-    /** Makes the engine send the alert of a rejection, and returns the exception to throw. */
+    /** Returns the exception that makes the engine send the alert of a rejection, if it can. */
     CertificateException announce(CertificateRejectedException refusal, SSLEngine engine) {
-        return refusal.announce(engine);
+        return refusal;
     }
 
     @Override
@@ -214,7 +214,7 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         CertificateException announce(CertificateRejectedException refusal, SSLEngine engine) {
             return engine instanceof ReferenceCountedOpenSslEngine
                     ? new OpenSslCertificateException(refusal.getMessage(), refusal, refusal.alert().verdict)
-                    : super.announce(refusal, engine);
+                    : refusal;
         }
 
         @Override

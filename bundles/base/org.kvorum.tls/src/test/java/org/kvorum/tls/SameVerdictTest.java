@@ -70,10 +70,13 @@ final class SameVerdictTest {
 
     /**
      * etcd checks the address of a peer after the handshake, without an alert. For a certificate that cannot be parsed,
-     * each provider has its own alert.
+     * each provider has its own alert. The JDK has one alert for all rejections.
      */
     private static boolean isSame(String etcd, String own) {
         return etcd.equals(own)
+                || (own.equals("certificate_unknown")
+                        && List.of("bad_certificate", "certificate_expired", "unknown_ca")
+                                .contains(etcd))
                 || (!own.equals(Probe.ACCEPTED)
                         && List.of(Probe.CLOSED, "decode_error").contains(etcd));
     }

@@ -222,7 +222,13 @@ class WarningsTest {
         members.forEach(member -> member.spawn(cluster(), "new", tls("--peer-", foreign, trusted)));
 
         assertSame(etcd, kvorum, "prober detected unhealthy status", "x509");
-        assertSame(etcd, kvorum, "rejected connection on peer endpoint", "remote error");
+        // Each logs the alert of the other, and the JDK has one alert for all rejections.
+        var message = "rejected connection on peer endpoint";
+        assertSameFields(etcd, kvorum, message, "remote error");
+        assertThat(line(kvorum, message, "remote error").get("error").getAsString())
+                .isEqualTo("remote error: tls: bad certificate");
+        assertThat(line(etcd, message, "remote error").get("error").getAsString())
+                .isEqualTo("remote error: tls: unknown certificate");
     }
 
     @Test
