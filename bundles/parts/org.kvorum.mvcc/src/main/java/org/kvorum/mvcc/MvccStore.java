@@ -134,7 +134,7 @@ final class MvccStore implements KvStore {
      * Returns the snapshot that matches the backend. May wait for the apply loop, so it must not be called there
      * (deadlock).
      */
-    private PublishedState published() {
+    PublishedState published() {
         while (switching) {
             Thread.onSpinWait();
         }
@@ -417,11 +417,6 @@ final class MvccStore implements KvStore {
     public void close() {
         compactor.close();
         hints.close();
-    }
-
-    /** Visits all keys of the published index, including deleted ones. */
-    void walkIndex(IndexNode.Visitor visitor) {
-        published.root().walk(null, null, false, visitor);
     }
 
     private void requireCompacted(long revision, RecordGoneException gone) {

@@ -266,7 +266,7 @@ final class CompactionTest {
 
     private int entries() {
         var count = new int[1];
-        bench.store.walkIndex(entry -> {
+        bench.store.published().root().walk(null, null, false, entry -> {
             count[0]++;
             return true;
         });

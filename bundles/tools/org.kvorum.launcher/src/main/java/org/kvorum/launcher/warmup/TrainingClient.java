@@ -107,13 +107,6 @@ record TrainingClient(URI url, int times) {
         }
     }
 
-    void addLearner(URI peerUrl) throws IOException {
-        try (var calls = new GrpcCalls(connect())) {
-            calls.call(
-                    "Cluster/MemberAdd", message().string(1, peerUrl.toString()).bool(2, true));
-        }
-    }
-
     private interface Requests {
         void send(int round) throws IOException;
     }

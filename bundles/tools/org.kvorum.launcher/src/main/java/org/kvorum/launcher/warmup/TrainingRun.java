@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * common kind, and the process exits. {@code lib/create-caches.sh} starts it, and takes the cache that the JDK writes.
  *
  * <p>The class-data cache needs a short training run with a single member. The full training run also has clusters and
- * a snapshot transfer, and repeats the common requests, so that the JVM records their methods.
+ * bulk reads, and repeats the common requests, so that the JVM records their methods.
  *
  * <p>For {@code bin/kvorumctl}, the member only serves the training run of that command, in a child process.
  */
@@ -41,7 +41,6 @@ public final class TrainingRun implements LifecycleListener {
 
     private final Path directory;
     private final int times;
-    private final boolean training;
     private final Set<Integer> ports = new HashSet<>();
     private final URI singleUrl;
     private final List<String> command;
@@ -57,7 +56,6 @@ public final class TrainingRun implements LifecycleListener {
         this.command = command;
         this.directory = directory;
         this.times = times;
-        this.training = times > 1;
         this.singleUrl = freeUrl("http");
     }
 
@@ -131,17 +129,16 @@ public final class TrainingRun implements LifecycleListener {
             var single = client(context, SINGLE, singleUrl);
             single.putAndGet();
             single.updateWatchedKeys();
-            if (training) {
-                restart(context, "http").get();
+            if (times > 1) {
+                single = restart(context, "http");
+                single.get();
+                single.largeValues();
                 cluster(context, "http");
                 cluster(context, "https");
             }
             var secure = restart(context, "https");
             secure.get();
             secure.http();
-            if (training) {
-                transfer(context);
-            }
         } catch (IOException | InterruptedException | RuntimeException e) {
             fail(e);
         }
@@ -201,25 +198,6 @@ public final class TrainingRun implements LifecycleListener {
             }
         }
         names.forEach(members(context)::withdraw);
-    }
-
-    /** Reads large values in bulk, and sends them to a new member in a snapshot. */
-    private void transfer(BundleContext context) throws IOException, InterruptedException {
-        var clientUrls = List.of(freeUrl("http"), freeUrl("http"));
-        var peerUrls = List.of(freeUrl("https"), freeUrl("https"));
-        var sender = flags("sender", clientUrls.get(0), peerUrls.get(0));
-        sender.put(Setting.SNAPSHOT_COUNT.flag(), "10");
-        sender.put(Setting.SNAPSHOT_CATCHUP_ENTRIES.flag(), "1");
-        members(context).define(sender);
-        var client = client(context, "sender", clientUrls.get(0));
-        client.largeValues();
-        client.addLearner(peerUrls.get(1));
-        var receiver = flags("receiver", clientUrls.get(1), peerUrls.get(1));
-        receiver.put(Setting.INITIAL_CLUSTER.flag(), "sender=" + peerUrls.get(0) + ",receiver=" + peerUrls.get(1));
-        receiver.put(Setting.INITIAL_CLUSTER_STATE.flag(), "existing");
-        members(context).define(receiver);
-        Readiness.await(context, "receiver");
-        List.of("receiver", "sender").forEach(members(context)::withdraw);
     }
 
     private TrainingClient restart(BundleContext context, String scheme) throws IOException, InterruptedException {

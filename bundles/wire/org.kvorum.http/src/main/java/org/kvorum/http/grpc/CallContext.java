@@ -145,8 +145,10 @@ public abstract class CallContext implements RpcContext {
 
     /** Returns whether a stream has memory for another message. If not, runs {@code ready} when it has. */
     protected final boolean hasMemory(Runnable ready) {
-        boolean admitted = admitsMore();
-        if (!admitted && memory != null && waitsForMemory.compareAndSet(false, true)) {
+        if (memory == null || memory.admitsMore()) {
+            return true;
+        }
+        if (waitsForMemory.compareAndSet(false, true)) {
             memory.later(PacedMessage.POLL_MILLIS, () -> {
                 waitsForMemory.set(false);
                 if (!isCancelled() && hasMemory(ready)) {
@@ -154,13 +156,13 @@ public abstract class CallContext implements RpcContext {
                 }
             });
         }
-        return admitted;
+        return false;
     }
 
     /**
      * Counts a message of a stream, after it was passed to the transport.
      *
-     * @param encodedBytes its size in the transport
+     * @param encodedBytes its size in the transport, as far as it was not passed in earlier pieces
      */
     protected final void sent(int length, int encodedBytes) {
         counted.responded(length);

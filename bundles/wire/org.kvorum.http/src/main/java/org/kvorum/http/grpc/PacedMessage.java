@@ -121,8 +121,7 @@ public final class PacedMessage {
         if (remaining > 0) {
             advance();
         } else {
-            call.counted.responded(message.length());
-            call.mounted.metrics().sent(Math.toIntExact(message.length()));
+            call.sent(Math.toIntExact(message.length()), 0);
             message.release();
         }
     }
