@@ -68,7 +68,7 @@
                   <arg value="rev-parse"/>
                   <arg value="HEAD"/>
                 </exec>
-                <concat destfile="${project.build.outputDirectory}/org/kvorum/api/member/build.properties">
+                <concat destfile="${project.build.directory}/build.properties">
                   <string value="version=${project.version}&#10;commit=${archived.commit} ${head.commit}&#10;"/>
                   <filterchain>
                     <tokenfilter>
@@ -77,6 +77,13 @@
                     </tokenfilter>
                   </filterchain>
                 </concat>
+                <!-- only after a change: a new jar makes Maven compile all modules that depend on it -->
+                <property name="package.directory" value="${project.build.outputDirectory}/org/kvorum/api/member"/>
+                <copy todir="${package.directory}" overwrite="true">
+                  <fileset dir="${project.build.directory}" includes="build.properties">
+                    <different targetdir="${package.directory}"/>
+                  </fileset>
+                </copy>
               </target>
             </configuration>
           </execution>
