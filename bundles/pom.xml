@@ -224,6 +224,9 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <!-- This whole run belongs to the full tier, whatever the tags are. -->
+                  <skip>${test.defaultTier}</skip>
+                  <groups>any() | none()</groups>
                   <argLine>${test.launcher}</argLine>
                   <includesFile>src/test/optimized.txt</includesFile>
                   <reportNameSuffix>optimized</reportNameSuffix>

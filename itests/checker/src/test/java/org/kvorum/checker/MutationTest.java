@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.History;
@@ -22,6 +23,7 @@ import org.kvorum.checker.history.WatchMessage;
  * Changes correct histories at random places. Each change must be detected, unless an exhaustive search shows that the
  * history is still correct.
  */
+@Tag("full")
 class MutationTest {
     @Test
     void agreesWithExhaustiveSearchOnSmallBrokenHistories() {

@@ -4,10 +4,12 @@ package org.kvorum.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.checker.history.History;
 import org.kvorum.checker.history.HistoryText;
 
+@Tag("full")
 class RandomHistoryTest {
     @Test
     void acceptsTheResponsesOfASequentialStore() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shallow {@link BackupSearch}, and longer sequences that have failed. */
+@Tag("full")
 final class BackupSearchTest {
     private final Search search = new BackupSearch();
 
@@ -20,7 +21,6 @@ final class BackupSearchTest {
     }
 
     @Test
-    @Tag("full")
     void everyPairOfActionsWithOneVoter() {
         assertThat(search.all(3)
                         .filter(sequence -> !sequence.contains("three members"))

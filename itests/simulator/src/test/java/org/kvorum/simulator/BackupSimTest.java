@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.WriteBatch;
 
 /** The cases of the continuous backup that need a script. Most are ways in which other tools have failed. */
+@Tag("full")
 final class BackupSimTest {
     private static final RecoveryTarget LATEST = new RecoveryTarget.Latest();
     private static final String[] RARE_SNAPSHOTS = {

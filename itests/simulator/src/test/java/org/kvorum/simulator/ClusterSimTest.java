@@ -139,6 +139,7 @@ final class ClusterSimTest {
     }
 
     @Test
+    @Tag("full")
     void sameSeedIsTheSameRun() {
         var everything = new Mixture(Scenario::of)
                 .and(Scenario.FAULTS, List.of(Fault.values()))

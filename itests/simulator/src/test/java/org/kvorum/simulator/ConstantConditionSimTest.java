@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import org.kvorum.command.PutRequest;
  * Under a constant condition, the number of leadership transfers is bounded, a catch-up ends, and abandoned leases
  * expire. {@code -Dkvorum.seeds} runs more conditions.
  */
+@Tag("full")
 final class ConstantConditionSimTest {
     private static final int VALUE_BYTES = 50_000;
     private static final int VALUES = 40;

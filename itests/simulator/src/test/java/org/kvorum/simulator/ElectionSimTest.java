@@ -34,6 +34,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.start.MemberParts;
 
 /** Requests at all members while leaders are lost: none is applied twice, and none fails without a reason. */
+@Tag("full")
 final class ElectionSimTest {
     private static final int SEEDS = Integer.getInteger("kvorum.election.seeds", 6);
     private static final long LEASE = 1;
@@ -55,7 +56,6 @@ final class ElectionSimTest {
         new Trial(condition, 0).run();
     }
 
-    @Tag("full")
     @ParameterizedTest
     @EnumSource
     void requestsSurviveElectionsWithMoreSeeds(Condition condition) {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
 
 /** Clusters of three with {@code --leader-priority}, under a steady load of writes. */
+@Tag("full")
 final class LeaderPrioritySimTest {
 
     @SuppressWarnings("NullAway.Init")

@@ -17,6 +17,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.env.sim.DiskStep;
 
 /** Replication and restarts with a Raft log that is many times as large as its memory budget. */
+@Tag("full")
 final class LogMemorySimTest {
     private static final int HEAP_BYTES = 4 << 20;
     private static final Duration STALL = Duration.ofSeconds(25);
@@ -35,7 +36,6 @@ final class LogMemorySimTest {
         run(obstacle, 0);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @EnumSource
     void followersCatchUpWithOtherSeeds(Obstacle obstacle) {

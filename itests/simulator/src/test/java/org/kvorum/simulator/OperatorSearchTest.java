@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shallow part of {@code simulate --operator}. */
+@Tag("full")
 final class OperatorSearchTest {
     private final Search search = new OperatorSearch();
 
@@ -65,7 +66,6 @@ final class OperatorSearchTest {
     }
 
     @Test
-    @Tag("full")
     void noTwoActionsOnDisksDoHarm() {
         var onDisks = search.all(3).filter(sequence -> sequence.stream()
                 .allMatch(action -> action.matches("(bootstrap|write|earlier|empty|other|restored) .*")));

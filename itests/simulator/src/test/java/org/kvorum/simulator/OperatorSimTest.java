@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.RangeRequest;
 
 /** Mistakes of operators that make a second history, or lose acknowledged entries. The repair must do no harm. */
+@Tag("full")
 final class OperatorSimTest {
     private static final Scenario SCENARIO =
             Mixture.repairs().and(Scenario.SNAPSHOT_COUNT, 10_000).of(1);

@@ -15,6 +15,7 @@ import org.kvorum.simulator.PartialFaults.Host;
 import org.kvorum.simulator.PartialFaults.Link;
 
 /** Progress and health while a fault lasts. {@code -Dkvorum.seed} and {@code -Dkvorum.seeds} select other seeds. */
+@Tag("full")
 final class PartialFaultSimTest {
     @Test
     void somePatterns() {
@@ -22,7 +23,6 @@ final class PartialFaultSimTest {
     }
 
     @Test
-    @Tag("full")
     void manyPatterns() {
         long first = Long.getLong("kvorum.seed", 0);
         var seeds = Long.getLong("kvorum.seeds");

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.kv.RangeResult;
@@ -21,6 +22,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.PowerFailure;
 
 /** {@code --restore-if-empty}, after all three members have lost their disks. */
+@Tag("full")
 final class RestoreSimTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.CompactionRequest;
 
 /** Fills a cluster, and watches what its members say and do about it. */
+@Tag("full")
 final class SpaceSimTest {
     private static final int QUOTA = 1 << 20;
     private static final int VALUE = 8000;

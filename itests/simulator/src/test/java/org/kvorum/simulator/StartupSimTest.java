@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
 
 /** One case for each rule of the startup that etcd lacks. The cluster has grown from m1, which lists only itself. */
+@Tag("full")
 final class StartupSimTest {
     private static final Path FINDING = Path.of("/data/member/kvorum/finding");
     private static final Duration LONG = Duration.ofSeconds(15);

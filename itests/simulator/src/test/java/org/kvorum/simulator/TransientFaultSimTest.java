@@ -27,6 +27,7 @@ import org.kvorum.env.sim.MemoryDisk;
  * Lets each disk operation of a start, and of the checks of a running member, go wrong once. The files are intact, so
  * the member may exit, but must not find corruption, lose a file or an entry, or bootstrap a cluster.
  */
+@Tag("full")
 final class TransientFaultSimTest {
     /** Includes a scrub pass and a probe of the files. */
     private static final Duration RUN = Duration.ofMillis(2200);
@@ -71,7 +72,6 @@ final class TransientFaultSimTest {
         new Search(true, true, 0).ofIntactData();
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"false, true, 0", "true, true, 1000", "true, false, 0", "false, false, 0"})
     void intactDataStaysWithOtherFlags(boolean autoRepair, boolean durable, int hintBytes) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyAccess;
 
 /** A member that has not applied {@code auth enable} yet must not take authentication for disabled. */
+@Tag("full")
 final class UnknownUsersSimTest {
     private static final ApiMethod PAGE = new ApiMethod("plugin/Page", false, MethodAccess.ROOT);
     private static final AdmissionRequest SETTINGS = AdmissionRequest.withoutKeys(PAGE, "");

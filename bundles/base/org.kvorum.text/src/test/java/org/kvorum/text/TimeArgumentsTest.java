@@ -9,6 +9,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,6 +70,7 @@ class TimeArgumentsTest {
                 "uuuu/MM/dd HH:mm:ss z",
                 "uuuuMMdd'T'HHmmss.SSSXX"
             })
+    @Tag("full")
     void readsWhatToolsPrintUnlessTheZoneIsAForeignAbbreviation(String pattern) {
         var format = DateTimeFormatter.ofPattern(pattern, Locale.US);
         for (var zone : List.of("UTC", "GMT", "Europe/Berlin", "America/Chicago", "Asia/Kolkata")) {

@@ -9,12 +9,14 @@ import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
 /** Fuzzes the validation of chains. {@code -Dkvorum.seed} and {@code -Dkvorum.inputs} choose other and more chains. */
+@Tag("full")
 final class ChainFuzzTest {
     @Test
     @Needs(Program.ETCD)

@@ -27,6 +27,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -176,6 +177,7 @@ final class ConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+    @Tag("full")
     void verifiesEveryConnectionAlthoughTheClientWantsToResume(String version) throws Exception {
         var checks = new AtomicInteger();
         var protocols = new TlsProtocols(List.of(), version, version);
@@ -200,6 +202,7 @@ final class ConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+    @Tag("full")
     void everyKindOfClientVerifiesEveryConnection(String version) throws Exception {
         var checks = new AtomicInteger();
         var options = new ClientTlsOptions(

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.SECNamedCurves;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ final class PemTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1024, 2048, 4096})
+    @Tag("full")
     void readsKeysOfPkcs1(int bits) throws Exception {
         var key = generate("RSA", bits);
         var old = PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();

@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** TLS for a client needs neither logging nor Netty. */
+@Tag("full")
 final class WithoutLoggingTest {
     /** Uses what a client needs. */
     public static final class Client implements Callable<Boolean> {

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.ErrorCode;
@@ -72,6 +73,7 @@ final class LocalLocksTest {
     }
 
     @Test
+    @Tag("full")
     void aLeaseDeletesItsKeysWhenItEnds() throws Exception {
         var lease = leases.grant(SHORT.multipliedBy(3)).join();
         kv.put(Put.of("session", "here").lease(lease.id())).join();
@@ -83,6 +85,7 @@ final class LocalLocksTest {
     }
 
     @Test
+    @Tag("full")
     void aHeldLeaseIsRenewed() throws Exception {
         // long enough for a renewal that a busy machine delays
         var lease = leases.hold(SHORT.multipliedBy(4)).join();
@@ -112,6 +115,7 @@ final class LocalLocksTest {
     }
 
     @Test
+    @Tag("full")
     void aRevokedLeaseIsLost() throws Exception {
         var lease = leases.hold(SHORT.multipliedBy(9)).join();
         leases.revoke(lease.id()).join();

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -90,6 +91,7 @@ final class LargeResponsesTest {
     }
 
     @Test
+    @Tag("full")
     void aClientThatReadsNothingStopsTheProduction() throws Exception {
         var source = serve(2_000);
         var call = fixture.channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
@@ -202,6 +204,7 @@ final class LargeResponsesTest {
 
     /** Calls end in each state of their buffers. The fixture checks that all are released. */
     @Test
+    @Tag("full")
     void canceledCallsDoNotDisturbOthersOnTheirConnection() throws Exception {
         mount((context, request, reply) -> reply.send(new Source((int) WireReader.findNumber(3, request))));
         for (int round = 0; round < 30; round++) {

@@ -12,9 +12,11 @@ import java.net.http.HttpResponse;
 import java.util.Map;
 import jdk.jfr.Recording;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.rpc.fake.FakeMember;
 
+@Tag("full")
 final class ProfilesTest {
     private final EdgeFixture edge = new EdgeFixture(new FakeMember(), Map.of("enable-pprof", "true"));
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.member.Corruption;
@@ -23,6 +24,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 
 /** All combinations of short logs, of which any are blocked after a rollback. */
+@Tag("full")
 final class HistoryPolicyTest {
     /** Each letter is an entry. All have the same term. */
     private static final List<String> LOGS = List.of("a", "ab", "abc", "ax");

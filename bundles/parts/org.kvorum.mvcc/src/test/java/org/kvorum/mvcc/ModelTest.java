@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.ErrorCode;
@@ -26,6 +27,7 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /** Runs the same random operations on the store and on the model, and compares them. */
+@Tag("full")
 final class ModelTest {
     private static final int STEPS = 400;
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.CompactedException;
@@ -343,6 +344,7 @@ final class MvccStoreTest {
     }
 
     @Test
+    @Tag("full")
     void aBigStoreIsRestoredInSeveralBatches() {
         for (int i = 0; i < 280_000; i++) {
             bench.store.put(putOf("k" + i * 7919L % 1009, "" + i));

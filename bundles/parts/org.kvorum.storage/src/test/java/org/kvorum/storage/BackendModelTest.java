@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ final class BackendModelTest {
 
     @ParameterizedTest
     @CsvSource({"memory,1", "memory,2", "xodus,3", "xodus,4"})
+    @Tag("full")
     void behavesLikeASortedMap(String engine, long seed) {
         var random = new Random(seed);
         var options = new BackendOptions(Duration.ofMillis(1 + random.nextInt(20)), 50 + random.nextInt(2000));

@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,7 @@ final class MigrationTest {
         "memory,xodus,5",
         "xodus,memory,6"
     })
+    @Tag("full")
     void theNewStoreEqualsTheOldOneDespiteWritesDuringTheCopy(String from, String to, long seed) {
         var random = new Random(seed);
         var old = store(from);
@@ -305,6 +307,7 @@ final class MigrationTest {
     }
 
     @Test
+    @Tag("full")
     void readersAndWritersOnOtherThreadsAreNotAffected() {
         try (var threaded = new ThreadLoop();
                 var backend = new BufferedBackend(

@@ -167,6 +167,7 @@ final class NettyTransportTest {
     }
 
     @Test
+    @Tag("full")
     void reconnectsToAPeerThatEndsEveryStreamAtOnceWithPauses() throws Exception {
         var response =
                 "HTTP/1.1 200 OK\r\nX-Server-Version: 3.7.5\r\nX-Etcd-Cluster-ID: c1\r\nTransfer-Encoding: chunked\r\n\r\n";
@@ -280,6 +281,7 @@ final class NettyTransportTest {
     }
 
     @Test
+    @Tag("full")
     void reconnectsToAPeerThatSendsNothing() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);

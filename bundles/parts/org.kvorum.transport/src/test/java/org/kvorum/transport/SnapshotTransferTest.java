@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.member.StepProgress;
@@ -38,6 +39,7 @@ final class SnapshotTransferTest {
     Path directory;
 
     @Test
+    @Tag("full")
     void aLargeDatabaseArrivesCompletelyDuringOtherTraffic() throws IOException {
         try (var a = Node.patient(0xa, directory);
                 var b = Node.patient(0xb, directory)) {
@@ -80,6 +82,7 @@ final class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("full")
     void aTransferThatBreaksSeveralTimesGoesOnWhereItWas() throws IOException {
         try (var a = Node.patient(0xa, directory);
                 var b = Node.patient(0xb, directory);

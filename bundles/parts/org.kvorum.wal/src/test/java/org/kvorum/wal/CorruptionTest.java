@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.wal.Wal;
@@ -76,6 +77,7 @@ final class CorruptionTest {
     }
 
     @Test
+    @Tag("full")
     void everyFlippedBitIsNoticedOrHarmless() throws IOException {
         for (int at = firstByte(); at < end(); at++) {
             for (int bit = 0; bit < 8; bit++) {
@@ -122,6 +124,7 @@ final class CorruptionTest {
     }
 
     @Test
+    @Tag("full")
     void everyTruncatedTailIsCutAtARecordAndTheLogContinues() throws IOException {
         for (int length = firstByte(); length <= end(); length++) {
             LogFixture.write(log.disk, SEGMENT, Arrays.copyOf(whole, length));

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalOptions;
@@ -23,6 +24,7 @@ final class CrashSimTest {
     private static final int SEEDS_MIN = 100;
 
     @Test
+    @Tag("full")
     void syncedDataSurvivesEveryPowerFailure() throws IOException {
         var ticker = new SystemEnvironment().ticker();
         long begin = ticker.nanos();

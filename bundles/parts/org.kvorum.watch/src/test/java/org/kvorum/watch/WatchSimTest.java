@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.RpcException;
@@ -27,6 +28,7 @@ import org.kvorum.bytes.KeyRange;
  * Streams of changing speed, writes, compactions and jumps in random order: every watcher must see its complete part of
  * the history, exactly once.
  */
+@Tag("full")
 final class WatchSimTest {
     private static final Duration BUDGET = Duration.ofSeconds(6);
     private static final int SEEDS = 400;

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -24,6 +25,7 @@ import org.kvorum.api.member.MemberFault;
 import org.kvorum.spi.storage.CorruptStoreException;
 
 /** Corruption that appears in the database of a running member. */
+@Tag("full")
 class CorruptStoreTest {
     @TempDir
     private Path directory;

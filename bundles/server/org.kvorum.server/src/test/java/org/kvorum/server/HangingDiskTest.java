@@ -6,6 +6,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -16,6 +17,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.server.start.MemberParts;
 
 /** A member whose disk does not answer. */
+@Tag("full")
 final class HangingDiskTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -23,6 +24,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.server.start.MemberParts;
 
 /** Leases across changes of the leader, which counts their time. */
+@Tag("full")
 final class LeaseLeadershipTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

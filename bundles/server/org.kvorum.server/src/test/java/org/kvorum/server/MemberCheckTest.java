@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -17,6 +18,7 @@ import org.kvorum.api.member.MemberCheck;
 import org.kvorum.command.AlarmRequest;
 
 /** Health checks of real members. */
+@Tag("full")
 class MemberCheckTest {
     @TempDir
     private Path directory;

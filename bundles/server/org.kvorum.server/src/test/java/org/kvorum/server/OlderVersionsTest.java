@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.kvorum.spi.storage.Bucket;
 import org.kvorum.wal.FileWalFactory;
 
 /** Data directories that come from an older etcd, or go back to one. */
+@Tag("full")
 class OlderVersionsTest {
     private static final String V2_REFUSAL = "detected disallowed custom content in v2store";
 

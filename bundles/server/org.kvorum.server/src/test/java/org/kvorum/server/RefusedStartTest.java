@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.wal.FileWalFactory;
 
 /** A member starts with all its data or not at all, and a refused start changes no file. */
+@Tag("full")
 class RefusedStartTest {
     private static final String INCOMPLETE = "does not contain all entries";
 

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreView;
 
 /** Corruption that no request meets. */
+@Tag("full")
 class ScrubTest {
     private static final String COLD = "balance=100";
 

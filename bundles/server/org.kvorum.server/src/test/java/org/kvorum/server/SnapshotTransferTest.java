@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.command.PutRequest;
 
 /** Members that are too far behind receive the whole database. */
+@Tag("full")
 class SnapshotTransferTest {
     @TempDir
     private Path directory;

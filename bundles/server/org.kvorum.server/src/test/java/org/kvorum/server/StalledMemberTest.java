@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -27,6 +28,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 
 /** A member with a thread that does not run keeps its promises: no stale read, no lost lease, no false health. */
+@Tag("full")
 final class StalledMemberTest {
     private static final long LEASE = 7;
     private static final String APPLIER = "kvorum-apply";

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -55,6 +56,7 @@ import org.kvorum.server.start.MemberParts;
 import org.kvorum.spi.storage.StorageEngine;
 
 /** Members that stop during an operation leave no open files and no running threads. */
+@Tag("full")
 final class StoppingTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.junit;
 
-import org.kvorum.api.client.Client;
 import java.util.Map;
 import java.util.TreeMap;
+import org.kvorum.api.client.Client;
 import org.kvorum.settings.Setting;
 
 /**
@@ -29,16 +29,19 @@ public record ClusterSettings(int members, Map<String, String> flags, CleanupMod
      */
     public static ClusterSettings of(int members) {
         // Before the first use of an internal package, which the client's modules would hide.
-        if (Client.class.getModule().isNamed() && !ClusterSettings.class.getModule().isNamed()) {
+        if (Client.class.getModule().isNamed()
+                && !ClusterSettings.class.getModule().isNamed()) {
             throw new IllegalStateException("org.kvorum.client is on the module path, but the server is on the class"
                     + " path; set <useModulePath>false</useModulePath> in maven-surefire-plugin");
         }
-        var defaults = Map.of(
-                Setting.STORAGE_ENGINE.flag(), "memory",
-                Setting.UNSAFE_NO_FSYNC.flag(), "true",
-                Setting.HEARTBEAT_INTERVAL.flag(), "50",
-                Setting.ELECTION_TIMEOUT.flag(), "500");
-        return new ClusterSettings(members, defaults, CleanupMode.NOTHING);
+        return new ClusterSettings(
+                members,
+                Map.of(
+                        Setting.STORAGE_ENGINE.flag(), "memory",
+                        Setting.UNSAFE_NO_FSYNC.flag(), "true",
+                        Setting.HEARTBEAT_INTERVAL.flag(), "50",
+                        Setting.ELECTION_TIMEOUT.flag(), "500"),
+                CleanupMode.NOTHING);
     }
 
     /** Returns these settings with a flag, named without dashes. */

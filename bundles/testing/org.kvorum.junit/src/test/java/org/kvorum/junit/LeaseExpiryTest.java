@@ -8,9 +8,11 @@ import io.etcd.jetcd.watch.WatchEvent.EventType;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @KvorumTest(members = 3)
+@Tag("full")
 class LeaseExpiryTest {
     @Test
     void aKeyIsDeletedWithItsLease(List<URI> endpoints) throws Exception {

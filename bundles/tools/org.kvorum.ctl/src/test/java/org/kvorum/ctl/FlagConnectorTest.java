@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.flags.GlobalFlags;
 import org.kvorum.cli.flags.WordReader;
 
+@Tag("full")
 final class FlagConnectorTest {
     private static final String PASSWORD = "secret";
     /** The bytes in front of an RSA key in PKCS #8. */

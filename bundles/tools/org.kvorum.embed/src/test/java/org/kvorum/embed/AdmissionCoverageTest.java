@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ import org.kvorum.proto.v3lockpb.V3LockProto;
 /**
  * Calls every method of a real member by every route, and shows that permissions, limits and the audit log apply to it.
  */
+@Tag("full")
 final class AdmissionCoverageTest {
     private static final String KEY = "\"aw==\"";
     private static final String LEADER = "{\"leader\":{\"key\":" + KEY + ",\"lease\":1}}";

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.kvorum.local.LocalServices;
  * Calls every method of the server and of its client. No thread that runs code of the application may enter the engine,
  * or be one of the member. The WAL is opened and closed together with the engine.
  */
+@Tag("full")
 class ApplicationThreadsTest {
     private static final Duration TTL = Duration.ofMinutes(10);
 

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The JVM belongs to the application. */
+@Tag("full")
 class GlobalStateTest {
     @Test
     void aMemberWithTlsChangesNoGlobalState(@TempDir Path directory) throws Exception {

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +150,7 @@ class KvorumServerTest {
     }
 
     @Test
+    @Tag("full")
     void theCallbackReportsTheRemovalOfTheMember() throws Exception {
         var removed = new CompletableFuture<Throwable>();
         var servers = cluster(removed::complete);

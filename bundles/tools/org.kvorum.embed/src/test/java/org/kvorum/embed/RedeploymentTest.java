@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.client.KvorumClient;
 
 /** Uses a new JVM, because the shared threads of the JDK keep the class loader that has started them. */
+@Tag("full")
 class RedeploymentTest {
     @Test
     void theClassLoaderOfAClosedServerIsCollected(@TempDir Path directory) throws Exception {

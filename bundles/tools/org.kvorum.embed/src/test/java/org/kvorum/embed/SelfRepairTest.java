@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.itests.support.Await;
 
 /** A member in an application repairs itself without a call to its owner. */
+@Tag("full")
 final class SelfRepairTest {
     @Test
     void memberWithOtherKeysGetsThoseOfTheMajority(@TempDir Path directory) throws Exception {

@@ -38,6 +38,7 @@ import org.kvorum.itests.support.Program;
 /** Runs the real script and the real launcher with only PATH in the environment, and without bundles. */
 @Tag("process")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc and the commands of Linux")
+@Tag("full")
 class ScriptTest {
     /** Surefire runs the tests of a module in the module's directory. */
     private static final Path PARTS = Path.of("../../../distro/lib");

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ class RestoreTest {
     }
 
     @Test
+    @Tag("full")
     void restoreGoesAroundASnapshotWithAnyCorruptByteInItsEncryptionHeader() throws Exception {
         // The example key of the age specification.
         var key = Files.writeString(directory.resolve("key"), "AGE-SECRET-KEY-1" + "GFPYYSJZ".repeat(6) + "GFPQ4EGAEX");

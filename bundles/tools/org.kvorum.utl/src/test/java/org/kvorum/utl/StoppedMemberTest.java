@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class StoppedMemberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bbolt", "xodus", "memory"})
+    @Tag("full")
     void everyCommandWorksWithEveryEngine(String engine) {
         fill(engine);
         var hash = succeeds("hashkv", data());

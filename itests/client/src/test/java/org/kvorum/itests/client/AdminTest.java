@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.ErrorCode;
@@ -22,6 +23,7 @@ import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 
 /** The typed calls for members, maintenance and users, against Kvorum and etcd. */
+@Tag("full")
 final class AdminTest {
     @Test
     void administersKvorum(@TempDir Path directory) throws Exception {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.client;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("full")
 final class FaultTest extends FaultContract {
     @Override
     boolean isEtcd() {

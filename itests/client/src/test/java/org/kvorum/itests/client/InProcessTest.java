@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.client;
 
+import org.junit.jupiter.api.Tag;
 import org.kvorum.api.client.Client;
 
+@Tag("full")
 final class InProcessTest extends ClientContract {
     @Override
     boolean isEtcd() {

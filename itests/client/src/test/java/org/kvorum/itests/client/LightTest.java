@@ -14,6 +14,7 @@ import java.util.TimeZone;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.WatchRequest;
@@ -22,6 +23,7 @@ import org.kvorum.client.recipe.ServiceDiscovery;
 import org.kvorum.tls.TestCertificates;
 
 /** The client needs only its own few jars, also with TLS, and does not depend on or change the state of the JVM. */
+@Tag("full")
 final class LightTest {
     /** Writes a key, and prints the global state if that has changed it. */
     public static final class Program {

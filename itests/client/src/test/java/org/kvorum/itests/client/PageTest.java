@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Client;
@@ -32,6 +33,7 @@ import org.kvorum.client.recipe.ServiceDiscovery;
 
 /** The code that docs/extend/client.md shows. */
 @SuppressWarnings("try") // a registration is held and not asked anything
+@Tag("full")
 final class PageTest {
     private Server server;
 

@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program with its own module embeds a server, using only the module path. */
+@Tag("full")
 class ProgramTest {
     private static final Path SOURCES = Path.of("src/test/resources/application");
     private static final String MODULE = "org.kvorum.itests.application";

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -67,6 +68,7 @@ class BundlesAsModulesTest {
     /** The generated messages have no {@code package-info} that could restrict them. */
     @ParameterizedTest
     @MethodSource("bundles")
+    @Tag("full")
     void exportsInternalPackagesOnlyToTheOtherBundles(BundleJar jar) throws IOException {
         var own = bundles().map(BundleJar::name).filter(name -> !name.equals("org.kvorum.xodus"));
         var friends = own.collect(Collectors.toSet());

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.guide.PlainTarget;
@@ -18,6 +19,7 @@ import org.kvorum.itests.support.Await;
 import org.osgi.framework.Bundle;
 
 /** The bundles of a backup come and go. */
+@Tag("full")
 class BackupBundlesTest {
     @TempDir
     private Path directory;

@@ -33,6 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.singleton.NightlyJob;
@@ -47,6 +48,7 @@ import org.osgi.framework.FrameworkUtil;
  * The features of docs/extend/cluster-services.md in two frameworks. With Kvorum, the first one has the member; with
  * etcd, both are clients. The second one can be cut off.
  */
+@Tag("full")
 final class ClusterServicesTest {
     private static final String CLIENT =
             "org.kvorum.(api.client|bytes|client|command|concurrent|frames|text|tls|logging)|slf4j.api|org.apache.felix.scr|org.osgi..*";

@@ -14,12 +14,14 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.faulty.DefectiveService;
 import org.kvorum.itests.support.FreePorts;
 
 /** The log has each defect of the server's code, and nothing about clients that only break their connections. */
+@Tag("full")
 class ConnectionErrorsTest {
     private static final String HOST = "127.0.0.1";
 

@@ -10,10 +10,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of the pages about extension points work. {@code PlatformTest} has that for the console. */
+@Tag("full")
 class ExtensionPointsTest {
     @TempDir
     private Path directory;

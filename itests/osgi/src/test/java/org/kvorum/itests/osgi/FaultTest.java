@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.faulty.BrokenEngine;
@@ -17,6 +18,7 @@ import org.kvorum.itests.osgi.brought.faulty.ThrowingService;
 import org.osgi.framework.BundleException;
 
 /** Faulty bundles: everything independent of them continues; the rest reports the reason and stops. */
+@Tag("full")
 class FaultTest {
     @TempDir
     private Path directory;

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Bundles are installed and removed in a running framework. */
+@Tag("full")
 class HotSwapTest {
     @TempDir
     private Path directory;
@@ -25,7 +26,6 @@ class HotSwapTest {
 
     @ParameterizedTest
     @MethodSource("engines")
-    @Tag("full")
     void memberWaitsForItsEngineAndStartsWhenItsBundleIsThere(String engine) throws Exception {
         var jar = Distribution.bringing("kvorum.storage.engine", engine);
         var seat = Seat.free(directory, "m").with("storage-engine", engine);
@@ -60,7 +60,6 @@ class HotSwapTest {
     }
 
     @Test
-    @Tag("full")
     void memberWaitsForItsModeOfDiscovery() throws Exception {
         var jar = Distribution.bringing("kvorum.discovery.mode", "static");
         try (var framework = KvorumFramework.start(Seat.free(directory, "m"), Distribution.symbolicName(jar))) {

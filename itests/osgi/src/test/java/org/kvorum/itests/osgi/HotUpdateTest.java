@@ -21,6 +21,7 @@ import org.osgi.framework.Bundle;
  * Bundles are stopped, started, updated and refreshed while one client writes and another watches. The member keeps
  * running, no acknowledged write is lost, and no event is missed.
  */
+@Tag("full")
 class HotUpdateTest {
     private static final int WRITES = 100;
 
@@ -34,7 +35,6 @@ class HotUpdateTest {
     }
 
     @Test
-    @Tag("full")
     void bundlesAreStoppedAndStarted() throws Exception {
         underLoad(
                 List.of("org.kvorum.rpc", "org.kvorum.lock", "org.kvorum.watch", "org.kvorum.metrics"),
@@ -67,7 +67,6 @@ class HotUpdateTest {
     }
 
     @Test
-    @Tag("full")
     void waitingForALockContinuesWhenWatchIsUpdated() throws Exception {
         underLoad("org.kvorum.watch", (framework, bundle) -> {
             var line = new SeenEvents();
@@ -86,7 +85,6 @@ class HotUpdateTest {
     }
 
     @Test
-    @Tag("full")
     void metricsAreUpdatedAndServedAgain() throws Exception {
         underLoad("org.kvorum.metrics", (framework, bundle) -> {
             assertThat(metrics(framework)).contains("etcd_server_has_leader 1");
@@ -97,7 +95,6 @@ class HotUpdateTest {
     }
 
     @Test
-    @Tag("full")
     void bundlesThatAreNotInUseAreUpdated() throws Exception {
         underLoad(List.of("org.kvorum.storage.memory", "org.kvorum.discovery.fixed"), this::update);
     }
@@ -110,7 +107,6 @@ class HotUpdateTest {
     }
 
     @Test
-    @Tag("full")
     void allThatNeedsALibraryThatIsUpdatedIsRefreshedAndNothingIsLost() throws Exception {
         try (var framework = start()) {
             var member = framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.KvorumMember");

@@ -18,6 +18,7 @@ import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.ShortLived;
 
 /** The program as users start it: with all bundles on one class path, or with a class loader for each. */
+@Tag("full")
 class LauncherTest {
     private static final String ENDPOINT = "org.kvorum.rpc.ClientEndpoints org.kvorum.rpc";
 
@@ -57,7 +58,6 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("full")
     void bundleOfTheClassPathIsUpdatedWhileClientsWriteAndIsItselfAgainAtTheNextStart() throws Exception {
         var home = homeWithUpdater();
         var seat = Seat.free(directory, "m");
@@ -93,7 +93,6 @@ class LauncherTest {
     }
 
     @Test
-    @Tag("full")
     void noPluginStartsBeforeItsConfiguration() throws Exception {
         var conf = Files.createDirectories(directory.resolve("conf"));
         var plugins = Files.createDirectories(directory.resolve("plugins"));

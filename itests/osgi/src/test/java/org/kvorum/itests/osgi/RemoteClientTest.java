@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client in a framework that has neither a member nor Netty. */
+@Tag("full")
 final class RemoteClientTest {
     private static final String KEY_VALUE = "org.kvorum.api.client.KvClient";
 

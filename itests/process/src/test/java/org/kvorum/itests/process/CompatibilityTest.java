@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.kvorum.itests.support.LiveFiles;
 
 /** Compares the tables of docs/reference/compatibility.md with a running member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class CompatibilityTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern FLAG = Pattern.compile("(?m)^  --([\\w-]+) '.*'\\n    (.*)$");

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,6 +188,7 @@ class EndToEndTest {
     }
 
     @Test
+    @Tag("full")
     void leaseKeepsItsKeysUntilItRunsOut() throws Exception {
         var leases = client.getLeaseClient();
         var kv = client.getKVClient();
@@ -214,6 +216,7 @@ class EndToEndTest {
     }
 
     @Test
+    @Tag("full")
     void keepAliveKeepsALeaseAlive() throws Exception {
         var leases = client.getLeaseClient();
         var kv = client.getKVClient();

@@ -29,6 +29,7 @@ import org.kvorum.itests.support.Program;
 
 /** The client as users have it: the built start script with only PATH set, against a built member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class KvorumctlTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -198,7 +199,6 @@ class KvorumctlTest {
 
     /** Mirrors to the same member, with another prefix. */
     @Test
-    @Tag("full")
     void mirrorFollowsUntilItIsInterrupted() throws Exception {
         output("put", "mirrored/one", "1");
         Running watch = start("watch", "there/", "--prefix", "--rev=1");
@@ -231,7 +231,6 @@ class KvorumctlTest {
     }
 
     @Test
-    @Tag("full")
     void measuresTheMemoryOfData() throws Exception {
         assertThat(output("check", "datascale"))
                 .startsWith("Start data scale check for work load [10000 key-value pairs, 1024 bytes per key-value, 50")

@@ -27,6 +27,7 @@ import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 
 /** The behaviour that supervisors and operators' scripts rely on: output, signals, exit statuses and HTTP endpoints. */
+@Tag("full")
 class ProcessContractTest {
     private static final int TERMINATED = 143;
 
@@ -81,7 +82,6 @@ class ProcessContractTest {
 
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("full")
     void endsSoonAfterATermSignal(boolean isolated) throws Exception {
         try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
             long start = System.nanoTime();
@@ -94,7 +94,6 @@ class ProcessContractTest {
     /** {@code etcd gateway start} and {@code etcd grpc-proxy start}. */
     @ParameterizedTest
     @ValueSource(strings = {"gateway", "grpc-proxy"})
-    @Tag("full")
     void proxiesServeClientsAndWriteNothingButJsonLines(String program) throws Exception {
         int port = FreePorts.of(1)[0];
         var log = directory.resolve("proxy");
@@ -131,7 +130,6 @@ class ProcessContractTest {
 
     /** etcd's TestGrpcProxyAutoSync waits for the address of a new member in the log. */
     @Test
-    @Tag("full")
     void grpcProxyLogsTheEndpointsThatItFinds() throws Exception {
         var log = directory.resolve("proxy");
         try (var member = KvorumProcess.start(directory)) {

@@ -23,10 +23,10 @@ import org.kvorum.tls.TestCertificates;
 
 /** An empty member, and a peer whose name does not resolve. */
 @EnabledOnOs(OS.LINUX)
+@Tag("full")
 class WaitingMemberTest {
     /** The JDK reads its hosts file at each lookup, and nothing is written to this one. */
     @Test
-    @Tag("full")
     void lookupWithoutAnAnswerDoesNotPreventTheBootstrap(@TempDir Path directory) throws Exception {
         int[] ports = FreePorts.of(2);
         var client = "http://127.0.0.1:" + ports[0];

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import biz.aQute.resolve.Bndrun;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bndrun file of docs/extend/osgi.md resolves against the index of the distribution. */
+@Tag("full")
 final class IndexTest {
     @TempDir
     private Path directory;

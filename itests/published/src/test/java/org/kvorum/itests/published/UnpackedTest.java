@@ -4,10 +4,12 @@ package org.kvorum.itests.published;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the contents of the archive and of the image are sufficient to run. */
+@Tag("full")
 final class UnpackedTest {
     @TempDir
     Path directory;

@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.kvorum.bytes.Bytes;
@@ -48,6 +49,7 @@ import org.kvorum.proto.walpb.RecordProto;
  * input like its canonical form, which protobuf makes. {@code -Dkvorum.seed} and {@code -Dkvorum.inputs} choose other
  * and more inputs.
  */
+@Tag("full")
 class DecodersTest {
     private static final long SEED = Long.getLong("kvorum.seed", 1);
     private static final int INPUTS = Integer.getInteger("kvorum.inputs", 1500);

@@ -11,11 +11,13 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.kvorum.itests.support.Steps;
 
 /** The cost of a connection is linear in its input, and its memory is counted. */
+@Tag("full")
 class FloodTest {
     private static final int SIZE = 1024;
 

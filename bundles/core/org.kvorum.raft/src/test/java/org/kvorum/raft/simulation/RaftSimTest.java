@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ class RaftSimTest {
     private static final int SEEDS = 60;
 
     @Test
+    @Tag("full")
     void invariantsHoldWhateverHappens() {
         var seed = Long.getLong("kvorum.seed");
         if (seed != null) {

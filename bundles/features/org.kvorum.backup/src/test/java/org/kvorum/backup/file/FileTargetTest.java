@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,6 +144,7 @@ final class FileTargetTest extends BackupTargetContract {
     }
 
     @Test
+    @Tag("full")
     void pagesOfALargeDirectorySkipWhatWasDeletedAndEndWithWhatWasAdded() throws IOException {
         var environment = new Simulation(1).newEnvironment("m");
         var store = on(environment).open(SIMULATED, environment);

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.Timeline;
@@ -197,6 +198,7 @@ final class ChunkTest {
     }
 
     @Test
+    @Tag("full")
     void noLengthInAChunkIsTrusted() throws Exception {
         var real = chunk.write(catalog, TIMELINE, noKeys, 7);
         var stored = Chunk.fetch(catalog, TIMELINE, real);

@@ -26,6 +26,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ final class JwtTokensTest {
         "ES512, secp521r1",
         "EdDSA, Ed25519"
     })
+    @Tag("full")
     void aPublicKeyVerifiesWhatThePrivateKeySigned(String method, String kind) throws Exception {
         var pair = pair(kind);
         var secret = write("private.pem", "PRIVATE KEY", pair.getPrivate().getEncoded());
@@ -142,6 +144,7 @@ final class JwtTokensTest {
     }
 
     @Test
+    @Tag("full")
     void fewLongTokensAreCached() throws Exception {
         var file = Files.writeString(directory.resolve("secret"), "secret");
         try (var tokens = open("HS256", Map.of("priv-key", file))) {

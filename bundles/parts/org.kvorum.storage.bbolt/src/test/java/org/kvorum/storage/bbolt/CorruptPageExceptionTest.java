@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -249,6 +250,7 @@ final class CorruptPageExceptionTest {
 
     /** For any input, the reader must terminate, and throw no other exception than SnapshotException. */
     @Test
+    @Tag("full")
     void survivesAnyBytes() throws IOException {
         for (int round = 0; round < 3000; round++) {
             var corrupt = file.clone();

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ final class PageExportTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
+    @Tag("full")
     void hasTheRecordsOfTheViewAndTheChanges() throws IOException {
         var model = new Model();
         int exported = 0;

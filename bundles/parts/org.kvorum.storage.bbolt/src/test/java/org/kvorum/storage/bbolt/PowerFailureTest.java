@@ -26,6 +26,7 @@ import org.kvorum.spi.storage.WriteBatch;
  * batches that were acknowledged, and perhaps the one that was being written. Views are open all the time, so that
  * pages become free at different times.
  */
+@Tag("full")
 final class PowerFailureTest {
     private static final StoreOptions OPTIONS = new StoreOptions(Path.of("/data/snap"), 1 << 20, true);
     private static final List<Bucket> BUCKETS = List.of(Bucket.KEY, Bucket.META, Bucket.LEASE);
@@ -34,7 +35,6 @@ final class PowerFailureTest {
 
     @ParameterizedTest
     @ValueSource(longs = {5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    @Tag("full")
     void storeHasAllAcknowledgedBatchesInMoreCases(long seed) throws IOException {
         storeHasAllAcknowledgedBatches(seed);
     }

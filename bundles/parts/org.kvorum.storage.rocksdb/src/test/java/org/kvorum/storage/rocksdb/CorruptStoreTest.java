@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.WriteBatch;
 
 /** Corrupts the files of a store that has batches in table files and in its write-ahead log. */
+@Tag("full")
 final class CorruptStoreTest {
     private static final int FLUSHED = 30;
     private static final int BATCHES = 40;

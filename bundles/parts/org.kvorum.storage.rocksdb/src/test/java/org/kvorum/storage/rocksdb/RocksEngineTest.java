@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.bytes.Bytes;
@@ -27,6 +28,7 @@ import org.kvorum.storage.contract.StorageEngineContract;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
+@Tag("full")
 final class RocksEngineTest extends StorageEngineContract {
     private static final Bytes ONE = Bytes.bigEndian(1);
 

@@ -15,6 +15,7 @@ import java.util.Random;
 import jetbrains.exodus.env.EnvironmentConfig;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.Environments;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.bytes.Bytes;
@@ -28,6 +29,7 @@ import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.contract.StorageEngineContract;
 
+@Tag("full")
 final class XodusEngineTest extends StorageEngineContract {
     @TempDir
     private Path directory;

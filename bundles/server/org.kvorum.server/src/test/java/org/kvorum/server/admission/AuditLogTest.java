@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -32,6 +33,7 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
 
+@Tag("full")
 final class AuditLogTest extends Guarded {
     private static final String SECRET = """
             {"rules": [{"level": "none", "prefixes": ["/quiet/"]}, {"level": "writes", "users": ["*"], "prefixes": ["/secret/"]}]}""";

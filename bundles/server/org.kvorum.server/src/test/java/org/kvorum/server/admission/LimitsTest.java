@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
@@ -23,6 +24,7 @@ import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.command.RequestOp;
 
+@Tag("full")
 final class LimitsTest extends Guarded {
     private static final String REACHED = "etcdserver: limit reached: ";
 

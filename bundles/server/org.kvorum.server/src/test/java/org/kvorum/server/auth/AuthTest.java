@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.AuthStore;
@@ -190,6 +191,7 @@ final class AuthTest {
     }
 
     @Test
+    @Tag("full")
     void aLeaseExpiresWhileAuthenticationIsEnabled() throws Exception {
         begin("m");
         var member = cluster.member("m");
@@ -255,6 +257,7 @@ final class AuthTest {
     }
 
     @Test
+    @Tag("full")
     void allMembersKnowUsersAndTokens() throws Exception {
         begin("a", "b", "c");
         var leader = cluster.leader();

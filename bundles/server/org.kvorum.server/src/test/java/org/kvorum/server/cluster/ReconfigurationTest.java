@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -28,6 +29,7 @@ import org.kvorum.server.RunningMember;
 import org.kvorum.settings.MemberSettings;
 
 /** Membership changes of running clusters. */
+@Tag("full")
 class ReconfigurationTest {
     @TempDir
     private Path directory;

@@ -9,10 +9,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.server.LocalCluster;
 
+@Tag("full")
 final class HealthTrackerTest {
     @Test
     void aProxyWithoutItsMemberIsNoEtcdMember(@TempDir Path directory) throws Exception {

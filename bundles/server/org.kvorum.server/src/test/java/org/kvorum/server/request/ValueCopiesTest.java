@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
@@ -21,6 +22,7 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.server.LocalCluster;
 
+@Tag("full")
 final class ValueCopiesTest {
     @TempDir
     private Path directory;

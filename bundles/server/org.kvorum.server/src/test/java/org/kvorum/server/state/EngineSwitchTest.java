@@ -26,6 +26,7 @@ import org.kvorum.server.Load;
 import org.kvorum.server.LocalCluster;
 
 /** Switches the storage engine of running members, without an effect on requests. */
+@Tag("full")
 final class EngineSwitchTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -33,7 +34,6 @@ final class EngineSwitchTest {
 
     @ParameterizedTest
     @CsvSource({"memory, xodus", "bbolt, xodus", "memory, bbolt"})
-    @Tag("full")
     void noDataIsLostUnderLoadOrAfterRestartsWithTheOldFlagInMoreCases(String first, String second) throws Exception {
         noDataIsLostUnderLoadOrAfterRestartsWithTheOldFlag(first, second);
     }

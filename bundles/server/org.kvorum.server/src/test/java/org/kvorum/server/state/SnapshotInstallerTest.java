@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -300,6 +301,7 @@ class SnapshotInstallerTest {
     }
 
     @Test
+    @Tag("full")
     void anEngineSwitchDoesNotDeleteAStoreThatStillHasReaders() throws Exception {
         try (var state = new State("xodus")) {
             state.write(1, 10);

@@ -16,6 +16,7 @@ import org.kvorum.spi.storage.WriteBatch;
 
 /** The contract rejects engines whose faults only a kill can show. */
 @Tag("process")
+@Tag("full")
 final class FaultyEnginesTest {
     @TempDir
     private Path directory;

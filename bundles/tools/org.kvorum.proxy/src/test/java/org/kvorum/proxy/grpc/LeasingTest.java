@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.kvorum.proto.etcdserverpb.RequestOp;
 import org.kvorum.proto.etcdserverpb.TxnRequest;
 
 @Timeout(180)
+@Tag("full")
 final class LeasingTest {
     private static final String LEASING = "--experimental-leasing-prefix=leases/";
     private static final String RANGES = "etcd_mvcc_range_total";

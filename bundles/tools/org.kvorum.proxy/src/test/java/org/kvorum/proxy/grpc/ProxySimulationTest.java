@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ import org.kvorum.proto.mvccpb.Event;
 /** Proxies in virtual time, behind a channel that delays messages and loses answers. A seed repeats a run exactly. */
 @ParameterizedClass(name = "seed {0}")
 @MethodSource("seeds")
+@Tag("full")
 final class ProxySimulationTest {
     private static final List<ByteString> KEYS = List.of(bytes("a"), bytes("b"));
     private static final int STEPS = 600;

@@ -32,6 +32,7 @@ import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShortLived;
 
 /** The launcher loads only what the backup needs, and that works wherever a member runs. */
+@Tag("full")
 final class BackupStartTest {
     @TempDir
     private Path directory;
@@ -69,7 +70,6 @@ final class BackupStartTest {
     /** As in a pod: the credentials are for a web identity, and there is no temporary directory for zstd's library. */
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("full")
     void backsUpToS3InAHardenedContainer(boolean isolated) throws Exception {
         var tokens = new CopyOnWriteArrayList<String>();
         var sts = tokenService(tokens);

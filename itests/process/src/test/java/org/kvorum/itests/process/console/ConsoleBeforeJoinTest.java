@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.cluster.KvorumCluster;
@@ -17,6 +18,7 @@ import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
 
 /** The console of a member that does not know yet whether authentication is enabled. */
+@Tag("full")
 class ConsoleBeforeJoinTest {
     private static final Path ROUTES =
             Path.of("../../bundles/edge/org.kvorum.console/src/main/java/org/kvorum/console/Console.java");

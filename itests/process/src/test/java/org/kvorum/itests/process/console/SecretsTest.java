@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.backup.StoredChunk;
@@ -28,6 +29,7 @@ import org.kvorum.itests.support.ShellClient;
 import org.kvorum.itests.support.ShortLived;
 
 /** Puts a marker into every source of secrets, and searches every output of a member for it. */
+@Tag("full")
 final class SecretsTest {
     @TempDir
     private Path directory;

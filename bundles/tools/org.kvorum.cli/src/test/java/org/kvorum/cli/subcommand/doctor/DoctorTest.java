@@ -97,6 +97,7 @@ final class DoctorTest {
     }
 
     @Test
+    @Tag("full")
     void comparesHashesDespiteAMemberOfAnotherCluster() {
         start(2, config -> config);
         servers.add(

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.Internals;
 
 /** With a member of Kvorum, which also knows times. */
+@Tag("full")
 final class HistoryOfMemberTest extends HistoryContract {
     @SuppressWarnings("NullAway.Init")
     private KvorumServer server;
