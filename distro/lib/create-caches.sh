@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # For kvorum create-caches. Creates the JVM caches that are missing or invalid, for all programs, and exits.
-# docs/internals/decisions/0010-compile-during-the-start.md explains the steps.
+# docs/internals/decisions/0010-an-aot-cache.md explains the steps.
 # shellcheck shell=sh disable=SC2154 # lib/java.sh sets the variables
 umask 022
 { echo 1000 >/proc/$$/oom_score_adj; } 2>/dev/null # if memory runs out, the kernel kills this, and not a member

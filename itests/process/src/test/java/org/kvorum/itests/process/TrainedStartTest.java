@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -20,35 +17,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.itests.support.Await;
 
 /** Starts members with the ahead-of-time cache that the build of the distribution has trained. */
 @Tag("full")
 class TrainedStartTest {
-    /**
-     * Some methods wait for classes that a single idle member does not initialize, or the training calls them too
-     * rarely.
-     */
-    private static final double MISSING_PART_MAX = 0.1;
-
-    private static final String TRAINED = "-Dkvorum.trained=";
-
     @TempDir
     private Path directory;
 
+    /** Other methods wait for 1,000 calls, and then collect profiles, which makes them slower. */
     @Test
-    void theCodeForRequestsIsCompiledBeforeTheFirstRequest() throws Exception {
+    void theCodeForRequestsIsCompiledEarlyAndWithoutProfiles() throws Exception {
         var compilations = directory.resolve("compilations");
-        try (var member = startWith("-Xlog:jit+compilation=debug:file=" + compilations)) {
+        try (var member = startWith("-Xbatch -Xlog:jit+compilation=debug:file=" + compilations);
+                var client =
+                        Client.builder().endpoints(member.clientUrls().get(0)).build()) {
             assumeTrained(member);
-            var hot = hotMethods(member);
-            int allowed = (int) (MISSING_PART_MAX * hot.size());
+            assertThat(Files.readString(compilations)).doesNotContain("KvService::range ");
+            for (int i = 0; i < 500; i++) {
+                client.getKVClient().get(ByteSequence.from(new byte[] {'k'})).get();
+            }
 
-            assertThat(hot).hasSizeGreaterThan(300).anyMatch(method -> method.endsWith("KvService::range"));
-            Await.every(200).atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(missing(hot, compilations))
-                    .as("hot methods that were not compiled")
-                    .hasSizeLessThanOrEqualTo(allowed));
-            assertThat(member.log()).noneMatch(line -> line.contains("failed to preload"));
+            assertThat(Files.readString(compilations)).containsPattern(" 2 +org.kvorum.rpc.service.KvService::range ");
         }
     }
 
@@ -103,37 +92,13 @@ class TrainedStartTest {
     }
 
     private static void assumeTrained(KvorumProcess member) {
+        var arguments = ProcessHandle.of(member.pid()).orElseThrow().info().arguments();
         assumeTrue(
-                member.log().stream().anyMatch(line -> line.contains("\"java-version\":\"25")),
-                "the cache needs JDK 25");
+                Stream.of(arguments.orElseThrow()).anyMatch(argument -> argument.startsWith("-XX:AOTCache=")),
+                "the cache needs JDK 25, and a build with -Pfull or -Dkvorum.aot");
     }
 
     private KvorumProcess startWith(String javaOptions) {
-        // also if this test has little CPU
-        var eager = " -XX:+IgnoreUnrecognizedVMOptions -XX:+AOTCompileEagerly";
-        return KvorumProcess.start(directory, Map.of("KVORUM_JAVA_OPTS", javaOptions + eager));
-    }
-
-    /** Returns the hot methods of this project, with their names as in the JVM's log. */
-    private static List<String> hotMethods(KvorumProcess member) throws IOException {
-        var cache = Stream.of(ProcessHandle.of(member.pid())
-                        .orElseThrow()
-                        .info()
-                        .arguments()
-                        .orElseThrow())
-                .filter(argument -> argument.startsWith(TRAINED))
-                .findFirst()
-                .orElseThrow()
-                .substring(TRAINED.length());
-        return Files.readAllLines(Path.of(cache, "hot-methods")).stream()
-                .filter(line -> line.startsWith("org/kvorum/"))
-                .map(line ->
-                        line.substring(0, line.indexOf('(')).replace(".", "::").replace('/', '.'))
-                .toList();
-    }
-
-    private static List<String> missing(List<String> methods, Path compilations) throws IOException {
-        var log = Files.readString(compilations);
-        return methods.stream().filter(method -> !log.contains(method + " ")).toList();
+        return KvorumProcess.start(directory, Map.of("KVORUM_JAVA_OPTS", javaOptions));
     }
 }
