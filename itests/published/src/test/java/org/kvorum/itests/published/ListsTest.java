@@ -36,7 +36,7 @@ final class ListsTest {
                               </dependency>
                         """.formatted(bundle.artifactId()))
                 .collect(Collectors.joining());
-        new Listing(BOM, "writes them again. -->\n", "    </dependencies>\n").isNow(entries);
+        new Listing(BOM, "rewrites them. -->\n", "    </dependencies>\n").isNow(entries);
     }
 
     @Test
