@@ -15,12 +15,16 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.itests.support.FaultProxy;
 import org.kvorum.metrics.SeriesRegistry;
+import org.kvorum.raft.Message;
 import org.kvorum.tls.TestCertificates;
 import org.kvorum.tls.TestCertificates.Issued;
 
@@ -79,6 +83,26 @@ final class TlsTest {
                     .handle((versions, failure) -> failure == null)
                     .toCompletableFuture()
                     .get());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void noConnectionIsClosedBeforeTheTimeoutOfItsHandshake() throws Exception {
+        var firstClose = new CompletableFuture<Long>();
+        try (var a = node(0xa, "a", "127.0.0.1");
+                var silent = new FaultProxy(FaultProxy.loopback(0), 0, connection -> {
+                    try {
+                        connection.client.getInputStream().readAllBytes();
+                    } finally {
+                        firstClose.complete(System.nanoTime());
+                    }
+                })) {
+            long start = System.nanoTime();
+            a.transport.addPeer(0xb, List.of(silent.url().replace("http:", "https:")));
+            a.transport.send(List.of(new Message.Heartbeat(0xb, 0xa, 1, 1, Bytes.EMPTY)));
+
+            assertThat(Duration.ofNanos(firstClose.get() - start)).isGreaterThan(Node.TIMEOUT.multipliedBy(4));
         }
     }
 

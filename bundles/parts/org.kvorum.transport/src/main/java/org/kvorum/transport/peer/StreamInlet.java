@@ -104,8 +104,6 @@ final class StreamInlet {
                         .addLast(
                                 new HttpClientCodec(
                                         new HttpDecoderConfig().setMaxChunkSize(CHUNK_BYTES_MAX), false, false),
-                                new ReadTimeoutHandler(
-                                        local.options().readTimeout().toNanos(), TimeUnit.NANOSECONDS),
                                 FailedWrites.INSTANCE,
                                 new Reader(url));
             }
@@ -219,7 +217,14 @@ final class StreamInlet {
                     kind.path() + local.headers().localId());
             local.headers().stamp(request.headers());
             request.headers().set(HttpHeaderNames.HOST, url.authority()).set(PeerHeaders.TO, Long.toHexString(peerId));
-            context.writeAndFlush(request);
+            // The request is sent after the TLS handshake, which has its own timeout.
+            context.writeAndFlush(request).addListener(sent -> {
+                if (sent.isSuccess()) {
+                    long nanos = local.options().readTimeout().toNanos();
+                    context.pipeline()
+                            .addBefore(context.name(), null, new ReadTimeoutHandler(nanos, TimeUnit.NANOSECONDS));
+                }
+            });
         }
 
         @Override
