@@ -18,6 +18,7 @@
   <properties>
     <kvorum.home>${project.build.directory}/kvorum</kvorum.home>
     <kvorum.deb>${project.build.directory}/deb</kvorum.deb>
+    <build.started>${maven.build.timestamp}</build.started>
     <phase.prepare>prepare-package</phase.prepare>
     <phase.assemble>package</phase.assemble>
     <!-- the archive and the package are not for a Maven repository -->
@@ -458,6 +459,8 @@
                   <fileset dir="${kvorum.home}" includes="**/*.SHA-256"/>
                 </delete>
                 <echo file="${kvorum.home}/lib/build" message="${kvorum.build}${line.separator}"/>
+                <!-- the start of this build, so that ./kvorum also detects the changes that were made during it -->
+                <touch file="${kvorum.home}/lib/build" datetime="${build.started}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
                 <!--
                   the JVM caches for fast starts from this directory; they are not published, because they are only
                   valid for one JDK and one path. The AOT caches take long, and need -Dkvorum.aot or -Pfull
