@@ -20,7 +20,7 @@ final class SourceScriptTest {
     private static final String MAVEN = """
             #!/bin/sh
             echo begin >>builds
-            [ ! -e broken ] || { echo '[ERROR] broken'; exit 1; }
+            [ ! -e broken ] || { echo '[ERROR] "A.java" is broken'; exit 1; }
             while [ -e slow ]; do sleep 0.05; done
             home=distro/target/kvorum
             mkdir -p $home/bin $home/lib && touch $home/lib/build
@@ -70,7 +70,7 @@ final class SourceScriptTest {
                 .allMatch(line -> line.startsWith("{\"level\":"))
                 .last()
                 .asString()
-                .contains("fatal", "distro/target/build.log");
+                .contains("fatal", "distro/target/build.log", "A.java is broken");
         assertThat(process.exitValue()).isOne();
     }
 
