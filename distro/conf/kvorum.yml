@@ -5,7 +5,6 @@ name: default
 data-dir: default.etcd
 listen-client-urls: http://localhost:2379
 advertise-client-urls: http://localhost:2379
-auto-repair: true
 shell-socket: true
 log-level: info
 log-outputs: [default]
