@@ -52,9 +52,4 @@ final class Inflights {
     int count() {
         return sent.size();
     }
-
-    /** Returns the size of unanswered messages in bytes. */
-    long bytes() {
-        return bytes;
-    }
 }

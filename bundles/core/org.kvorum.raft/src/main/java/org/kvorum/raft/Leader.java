@@ -59,10 +59,7 @@ final class Leader extends RoleBehavior {
      * Starts the term with an empty entry. When it commits, all earlier entries are committed too (paper, section 8).
      */
     void start() {
-        var self = self();
-        self.accepted(consensus.log().stableIndex());
-        self.becomeReplicate();
-        self.setRecentlyActive(true);
+        heard(consensus.id()).accepted(consensus.log().stableIndex(), 0);
         // The entries that are not applied may contain a membership change. Waiting for all of them is cheaper than
         // searching.
         pendingConfIndex = consensus.log().lastIndex();
@@ -78,14 +75,6 @@ final class Leader extends RoleBehavior {
     @Override
     long transferee() {
         return transferee;
-    }
-
-    private Progress self() {
-        var self = consensus.tracker().progress(consensus.id());
-        if (self == null) {
-            throw new AssertionError("only members are elected");
-        }
-        return self;
     }
 
     // ------------------------------------------------------------ time
@@ -349,7 +338,7 @@ final class Leader extends RoleBehavior {
     @Override
     void stable() {
         var self = consensus.tracker().progress(consensus.id());
-        if (self != null && self.accepted(consensus.log().stableIndex())) {
+        if (self != null && self.stored(consensus.log().stableIndex())) {
             commit();
         }
     }
@@ -375,23 +364,10 @@ final class Leader extends RoleBehavior {
     @Override
     public Outcome appendAccepted(Message.AppendAccepted message) {
         var member = heard(message.from());
-        boolean news = member.accepted(message.index());
-        boolean probeAnswered = member.state() == PeerStatus.Mode.PROBE && member.match() == message.index();
-        if (!news && !probeAnswered) {
+        if (!member.accepted(message.index(), consensus.log().firstIndex())) {
             return Outcome.ACCEPTED;
         }
-        switch (member.state()) {
-            case PROBE -> member.becomeReplicate();
-            case REPLICATE -> member.freeInflights(message.index());
-            case SNAPSHOT -> {
-                // The member may also have caught up without the snapshot, if the log still has the next entry.
-                if (consensus.log().firstIndex() <= member.match() + 1) {
-                    member.becomeProbe();
-                    member.becomeReplicate();
-                }
-            }
-        }
-        if (!commit() && member.canBumpCommit(consensus.log().committed())) {
+        if (!commit() && member.lacksCommit(consensus.log().committed())) {
             replicator.send(message.from(), true);
         }
         replicator.fill(message.from());
@@ -408,9 +384,6 @@ final class Leader extends RoleBehavior {
                 ? message.hintIndex()
                 : consensus.log().lastIndexWithTermUpTo(message.hintIndex(), message.hintTerm());
         if (member.rejected(message.index(), hint)) {
-            if (member.state() == PeerStatus.Mode.REPLICATE) {
-                member.becomeProbe();
-            }
             replicator.send(message.from(), true);
         }
         return Outcome.ACCEPTED;
@@ -436,7 +409,7 @@ final class Leader extends RoleBehavior {
     private Progress heard(long id) {
         var member = consensus.tracker().progress(id);
         if (member == null) {
-            throw new AssertionError("responses from non-members are dropped earlier");
+            throw new AssertionError("only members are elected, and responses from others are dropped earlier");
         }
         member.setRecentlyActive(true);
         return member;
@@ -445,9 +418,8 @@ final class Leader extends RoleBehavior {
     @Override
     void unreachable(long id) {
         var member = consensus.tracker().progress(id);
-        // An append was probably lost.
-        if (member != null && member.state() == PeerStatus.Mode.REPLICATE) {
-            member.becomeProbe();
+        if (member != null) {
+            member.appendLost();
         }
         if (id == transferee && consensus.declinesLeadership()) {
             transferee = 0;
@@ -458,13 +430,8 @@ final class Leader extends RoleBehavior {
     @Override
     void snapshotSent(long id, boolean arrived) {
         var member = consensus.tracker().progress(id);
-        if (member != null && member.state() == PeerStatus.Mode.SNAPSHOT) {
-            if (!arrived) {
-                member.snapshotFailed();
-            }
-            member.becomeProbe();
-            // Wait for its response; otherwise the next heartbeat retries.
-            member.pause();
+        if (member != null) {
+            member.snapshotEnded(arrived);
         }
     }
 

@@ -2,7 +2,8 @@
 package org.kvorum.raft;
 
 /**
- * The leader's view of one member's log, with the flow control for sending to it.
+ * The leader's view of one member's log, with the flow control for sending to it. The leader reports events, and this
+ * class alone changes the mode.
  *
  * <pre>
  *            match         next
@@ -20,11 +21,16 @@ package org.kvorum.raft;
  */
 final class Progress {
     private final Inflights inflights;
+    private PeerStatus.Mode mode = PeerStatus.Mode.PROBE;
     private long match;
     private long next;
-    private long sentCommit;
-    private long pendingSnapshot;
-    private PeerStatus.Mode state = PeerStatus.Mode.PROBE;
+
+    /** The commit index that the member will know if the messages on their way arrive. */
+    private long announcedCommit;
+
+    /** The index of the snapshot on its way; valid only in SNAPSHOT. */
+    private long snapshotIndex;
+
     private boolean recentlyActive;
     private boolean paused;
     private boolean probed;
@@ -36,73 +42,77 @@ final class Progress {
         this.inflights = inflights;
     }
 
-    /** Changes to PROBE: sends one append at a time. */
-    void becomeProbe() {
-        // The entries in the snapshot need not be sent again, even if the member has not confirmed it.
-        long from = state == PeerStatus.Mode.SNAPSHOT ? Math.max(match, pendingSnapshot) : match;
-        reset(PeerStatus.Mode.PROBE, from + 1);
-        sentCommit = Math.min(sentCommit, next - 1);
-    }
-
-    /** Changes to REPLICATE: sends without waiting for responses. */
-    void becomeReplicate() {
-        reset(PeerStatus.Mode.REPLICATE, match + 1);
-    }
-
-    /** Changes to SNAPSHOT: sends nothing until the snapshot at {@code index} has arrived. */
-    void becomeSnapshot(long index) {
-        reset(PeerStatus.Mode.SNAPSHOT, index + 1);
-        pendingSnapshot = index;
-        sentCommit = index;
-    }
-
-    private void reset(PeerStatus.Mode newState, long newNext) {
-        state = newState;
-        next = newNext;
-        pendingSnapshot = 0;
-        probed = false;
-        paused = false;
-        inflights.reset();
-    }
-
-    /** Records that an append with {@code count} entries was sent. */
-    void sentEntries(int count, long bytes) {
-        switch (state) {
-            case REPLICATE -> {
-                if (0 < count) {
-                    next += count;
-                    inflights.add(next - 1, bytes);
-                }
-                // If the window is full, the next append waits for a response to this one or to a heartbeat.
-                paused = inflights.isFull();
+    /** Records that an append with {@code count} entries and this commit index was sent. */
+    void appendSent(int count, long bytes, long commit) {
+        assert mode != PeerStatus.Mode.SNAPSHOT : "appends do not go to a member that waits for a snapshot";
+        announcedCommit = commit;
+        if (mode == PeerStatus.Mode.REPLICATE) {
+            if (0 < count) {
+                next += count;
+                inflights.add(next - 1, bytes);
             }
-            case PROBE -> {
-                probed |= 0 < count;
-                paused |= probed;
-            }
-            case SNAPSHOT -> throw new AssertionError("appends do not go to a member that waits for a snapshot");
+            // If the window is full, the next append waits for a response to this one or to a heartbeat.
+            paused = inflights.isFull();
+        } else if (0 < count) {
+            probed = true;
+            paused = true;
+        } else {
+            paused |= probed;
+            // An empty probe commits nothing beyond its position.
+            announcedCommit = Math.min(commit, next - 1);
         }
     }
 
-    /** Returns whether sending {@code commit} would advance the member's commit index. */
-    boolean canBumpCommit(long commit) {
-        return sentCommit < commit && sentCommit < next - 1;
+    /** Records a heartbeat, and returns its commit index: not above the last entry on which the logs agree. */
+    long announceInHeartbeat(long commit) {
+        announcedCommit = Math.min(commit, match);
+        return announcedCommit;
     }
 
-    /** Records the commit index that was sent to the member. */
-    void sentCommit(long commit) {
-        sentCommit = commit;
+    /** Records that the snapshot at {@code index} is on its way. Nothing else is sent meanwhile. */
+    void snapshotStarted(long index) {
+        enter(PeerStatus.Mode.SNAPSHOT, index + 1);
+        snapshotIndex = index;
+        announcedCommit = index;
     }
 
-    /** Records that the member has the log up to {@code index}; returns whether this is new. */
-    boolean accepted(long index) {
-        if (index <= match) {
-            return false;
+    /** Records the end of a snapshot transfer, unless the member has caught up before. */
+    void snapshotEnded(boolean arrived) {
+        if (mode == PeerStatus.Mode.SNAPSHOT) {
+            // The entries in the snapshot need not be sent again, even if the member has not confirmed it.
+            rewind(PeerStatus.Mode.PROBE, Math.max(match, arrived ? snapshotIndex : 0) + 1);
+            // Wait for its response; otherwise the next heartbeat retries.
+            paused = true;
         }
-        match = index;
-        next = Math.max(next, index + 1);
-        paused = false;
-        return true;
+    }
+
+    /** Records that the member has the log up to {@code index}, in any mode; returns whether this is new. */
+    boolean stored(long index) {
+        boolean news = match < index;
+        if (news) {
+            match = index;
+            next = Math.max(next, index + 1);
+            paused = false;
+        }
+        return news;
+    }
+
+    /**
+     * Records that the member has accepted an append up to {@code index}; returns whether this is new, or ends a probe.
+     *
+     * @param firstIndex the first entry that the leader can send
+     */
+    boolean accepted(long index, long firstIndex) {
+        boolean endsProbe = mode == PeerStatus.Mode.PROBE && match <= index;
+        boolean news = stored(index);
+        // The member may catch up without its snapshot, if the log still has the next entry.
+        boolean endsSnapshot = mode == PeerStatus.Mode.SNAPSHOT && news && firstIndex <= index + 1;
+        if (endsProbe || endsSnapshot) {
+            enter(PeerStatus.Mode.REPLICATE, index + 1);
+        } else if (news) {
+            inflights.freeUpTo(index);
+        }
+        return news || endsProbe;
     }
 
     /**
@@ -110,44 +120,47 @@ final class Progress {
      * returns whether this is new.
      */
     boolean rejected(long index, long hint) {
-        if (state == PeerStatus.Mode.REPLICATE) {
-            if (index <= match) {
-                return false;
-            }
-            next = match + 1;
-        } else {
-            // Ignore old responses: only one probe is sent at a time, so any other index is an old one. If a member
-            // rejects an entry that it accepted before, it has lost data. Then wait for the next heartbeat, because an
-            // immediate retry would cause an endless exchange.
-            if (next - 1 != index || index <= match) {
-                return false;
-            }
-            next = Math.max(Math.min(index, hint + 1), match + 1);
-            probed = false;
+        // Only one probe is sent at a time, so a response for any other index is an old one. If a member rejects an
+        // entry that it accepted before, it has lost data. Then wait for the next heartbeat, because an immediate retry
+        // would cause an endless exchange.
+        boolean news = match < index && (mode == PeerStatus.Mode.REPLICATE || index == next - 1);
+        if (news && mode == PeerStatus.Mode.REPLICATE) {
+            appendLost();
+        } else if (news) {
+            rewind(mode, Math.max(match + 1, Math.min(index, hint + 1)));
         }
-        sentCommit = Math.min(sentCommit, next - 1);
+        return news;
+    }
+
+    /** Records that an append was probably lost, which makes all later ones useless. */
+    void appendLost() {
+        if (mode == PeerStatus.Mode.REPLICATE) {
+            rewind(PeerStatus.Mode.PROBE, match + 1);
+        }
+    }
+
+    /** Gives up the messages from this index on, and the commit index that they have announced. */
+    private void rewind(PeerStatus.Mode newMode, long from) {
+        enter(newMode, from);
+        announcedCommit = Math.min(announcedCommit, from - 1);
+    }
+
+    private void enter(PeerStatus.Mode newMode, long from) {
+        mode = newMode;
+        next = from;
+        probed = false;
         paused = false;
-        return true;
+        inflights.reset();
     }
 
-    /** Removes answered appends from the window. */
-    void freeInflights(long upToIndex) {
-        inflights.freeUpTo(upToIndex);
-    }
-
-    /** Records that the snapshot did not arrive. */
-    void snapshotFailed() {
-        pendingSnapshot = 0;
+    /** Returns whether the member could commit more of the entries that were sent, if it knew {@code commit}. */
+    boolean lacksCommit(long commit) {
+        return announcedCommit < Math.min(commit, next - 1);
     }
 
     /** Returns whether nothing may be sent now. */
     boolean isPaused() {
-        return state == PeerStatus.Mode.SNAPSHOT || paused;
-    }
-
-    /** Pauses sending until the member responds. */
-    void pause() {
-        paused = true;
+        return mode == PeerStatus.Mode.SNAPSHOT || paused;
     }
 
     /** Allows one more append. */
@@ -160,7 +173,7 @@ final class Progress {
      * and the first one may only be slow; the response to an empty one tells as much.
      */
     boolean takesEntries() {
-        return state == PeerStatus.Mode.REPLICATE ? !inflights.isFull() : !probed;
+        return mode == PeerStatus.Mode.REPLICATE ? !inflights.isFull() : !probed;
     }
 
     /** Returns the number of unanswered appends. */
@@ -180,7 +193,7 @@ final class Progress {
 
     /** Returns the current send mode. */
     PeerStatus.Mode state() {
-        return state;
+        return mode;
     }
 
     /** Returns whether the member has responded since the last quorum check. */
@@ -191,26 +204,5 @@ final class Progress {
     /** Records whether the member has responded. */
     void setRecentlyActive(boolean active) {
         recentlyActive = active;
-    }
-
-    /** Returns a line for test scenarios and logs, such as {@code REPLICATE match=5 next=6 inflight=1}. */
-    @Override
-    public String toString() {
-        var text = new StringBuilder().append(state).append(" match=").append(match);
-        text.append(" next=").append(next);
-        if (isPaused()) {
-            text.append(" paused");
-        }
-        if (0 < pendingSnapshot) {
-            text.append(" pendingSnapshot=").append(pendingSnapshot);
-        }
-        if (!recentlyActive) {
-            text.append(" inactive");
-        }
-        if (0 < inflights.count()) {
-            text.append(" inflight=").append(inflights.count());
-            text.append(inflights.isFull() ? "[full]" : "");
-        }
-        return text.toString();
     }
 }

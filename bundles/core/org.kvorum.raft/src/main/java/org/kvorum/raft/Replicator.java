@@ -70,10 +70,7 @@ final class Replicator {
                 .outbox()
                 .send(new Message.Append(
                         id, consensus.id(), consensus.term(), previous, log.term(previous), entries, log.committed()));
-        member.sentEntries(entries.size(), RaftLog.payloadOf(entries));
-        // An empty probe commits nothing beyond its position.
-        boolean emptyProbe = entries.isEmpty() && member.state() == PeerStatus.Mode.PROBE;
-        member.sentCommit(emptyProbe ? Math.min(previous, log.committed()) : log.committed());
+        member.appendSent(entries.size(), RaftLog.payloadOf(entries), log.committed());
         return true;
     }
 
@@ -83,7 +80,7 @@ final class Replicator {
         if (!member.isRecentlyActive() || snapshot.isEmpty()) {
             return false;
         }
-        member.becomeSnapshot(snapshot.index());
+        member.snapshotStarted(snapshot.index());
         consensus.outbox().send(new Message.InstallSnapshot(id, consensus.id(), consensus.term(), snapshot));
         return true;
     }
@@ -96,9 +93,8 @@ final class Replicator {
         for (long id : tracker.ids()) {
             var member = tracker.progress(id);
             if (id != consensus.id() && member != null) {
-                long commit = Math.min(member.match(), log.committed());
+                long commit = member.announceInHeartbeat(log.committed());
                 consensus.outbox().send(new Message.Heartbeat(id, consensus.id(), consensus.term(), commit, context));
-                member.sentCommit(commit);
             }
         }
     }

@@ -13,9 +13,9 @@ class ProgressTest {
 
     @Test
     void probeWaitsForAnAnswerAfterEachAppendWithEntries() {
-        progress.sentEntries(0, 0);
+        progress.appendSent(0, 0, 0);
         assertThat(progress.isPaused()).isFalse();
-        progress.sentEntries(1, 10);
+        progress.appendSent(1, 10, 0);
         assertThat(progress.isPaused()).isTrue();
         progress.resume();
         assertThat(progress.isPaused()).isFalse();
@@ -31,33 +31,30 @@ class ProgressTest {
 
     @Test
     void memberThatLostWhatItAcceptedIsNotAskedAgainAtOnce() {
-        progress.accepted(3);
-        progress.becomeProbe();
+        progress.accepted(3, 1);
+        progress.appendLost();
         assertThat(progress.rejected(3, 2)).isFalse();
         assertThat(progress.next()).isEqualTo(4);
     }
 
     @Test
     void replicationMovesOnWithEachAppendUntilTheWindowIsFull() {
-        progress.accepted(5);
-        progress.becomeReplicate();
-        progress.sentEntries(2, 10);
-        progress.sentEntries(1, 10);
+        progress.accepted(5, 1);
+        progress.appendSent(2, 10, 0);
+        progress.appendSent(1, 10, 0);
         assertThat(progress.next()).isEqualTo(9);
         assertThat(progress.isPaused()).isFalse();
-        progress.sentEntries(1, 10);
+        progress.appendSent(1, 10, 0);
         assertThat(progress.isPaused()).isTrue();
-        progress.freeInflights(7);
-        progress.accepted(7);
+        progress.accepted(7, 1);
         assertThat(progress.isPaused()).isFalse();
         assertThat(progress.inflightMessages()).isEqualTo(2);
     }
 
     @Test
     void rejectionWhileReplicatingGoesBackToWhatAgrees() {
-        progress.accepted(5);
-        progress.becomeReplicate();
-        progress.sentEntries(4, 10);
+        progress.accepted(5, 1);
+        progress.appendSent(4, 10, 0);
         assertThat(progress.rejected(5, 5)).as("a late response").isFalse();
         assertThat(progress.rejected(8, 3)).isTrue();
         assertThat(progress.next()).isEqualTo(6);
@@ -65,11 +62,11 @@ class ProgressTest {
 
     @Test
     void sendsNoEntriesDuringASnapshot() {
-        progress.becomeSnapshot(20);
+        progress.snapshotStarted(20);
         assertThat(progress.isPaused()).isTrue();
         assertThat(progress.next()).isEqualTo(21);
-        assertThatThrownBy(() -> progress.sentEntries(1, 1)).isInstanceOf(AssertionError.class);
-        progress.becomeProbe();
+        assertThatThrownBy(() -> progress.appendSent(1, 1, 0)).isInstanceOf(AssertionError.class);
+        progress.snapshotEnded(true);
         assertThat(progress.next())
                 .as("entries in the snapshot are not sent again")
                 .isEqualTo(21);
@@ -77,30 +74,28 @@ class ProgressTest {
 
     @Test
     void failedSnapshotIsAsIfItHadNotBeenSent() {
-        progress.accepted(2);
-        progress.becomeSnapshot(20);
-        progress.snapshotFailed();
-        progress.becomeProbe();
+        progress.accepted(2, 1);
+        progress.snapshotStarted(20);
+        progress.snapshotEnded(false);
         assertThat(progress.next()).isEqualTo(3);
     }
 
     @Test
     void commitIndexIsSentOnceAndOnlyForSentEntries() {
-        progress.accepted(5);
-        progress.becomeReplicate();
-        assertThat(progress.canBumpCommit(4)).isTrue();
-        progress.sentCommit(5);
-        assertThat(progress.canBumpCommit(5)).isFalse();
-        assertThat(progress.canBumpCommit(9))
+        progress.accepted(5, 1);
+        assertThat(progress.lacksCommit(4)).isTrue();
+        assertThat(progress.announceInHeartbeat(9)).isEqualTo(5);
+        assertThat(progress.lacksCommit(5)).isFalse();
+        assertThat(progress.lacksCommit(9))
                 .as("the member does not have these entries")
                 .isFalse();
     }
 
     @Test
     void outdatedAcceptanceIsIgnored() {
-        assertThat(progress.accepted(5)).isTrue();
-        assertThat(progress.accepted(5)).isFalse();
-        assertThat(progress.accepted(3)).isFalse();
+        assertThat(progress.accepted(5, 1)).isTrue();
+        assertThat(progress.accepted(5, 1)).isFalse();
+        assertThat(progress.accepted(3, 1)).isFalse();
         assertThat(progress.match()).isEqualTo(5);
     }
 
@@ -109,11 +104,14 @@ class ProgressTest {
         var tracker = new Tracker(() -> new Inflights(3, 0));
         tracker.switchTo(ConfState.of(List.of(1L), List.of(2L)), 6);
         var learner = Objects.requireNonNull(tracker.progress(2));
-        learner.accepted(5);
-        learner.becomeReplicate();
-        learner.sentEntries(1, 10);
+        learner.accepted(5, 1);
+        learner.appendSent(1, 10, 0);
         tracker.switchTo(ConfState.of(List.of(1L, 2L), List.of()), 9);
-        assertThat(tracker.progress(2)).hasToString("REPLICATE match=5 next=7 inflight=1");
+        assertThat(tracker.progress(2)).isSameAs(learner);
+        assertThat(learner.state()).isEqualTo(PeerStatus.Mode.REPLICATE);
+        assertThat(learner.match()).isEqualTo(5);
+        assertThat(learner.next()).isEqualTo(7);
+        assertThat(learner.inflightMessages()).isEqualTo(1);
     }
 
     @Test
@@ -131,7 +129,7 @@ class ProgressTest {
                 .as("too many bytes, although one more message would be allowed")
                 .isTrue();
         window.freeUpTo(6);
-        assertThat(window.bytes()).isEqualTo(500);
+        assertThat(window.isFull()).isTrue();
         window.freeUpTo(7);
         assertThat(window.isFull()).isFalse();
         window.add(8, 1);
