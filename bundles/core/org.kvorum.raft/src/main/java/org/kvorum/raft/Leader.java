@@ -87,7 +87,7 @@ final class Leader extends RoleBehavior {
                 && preferred.contains(transferee)) {
             // It may never catch up. The votes alone protect the committed entries; catching up (thesis, section 3.10)
             // only makes sure that the transferee wins.
-            sendTimeoutNow();
+            sendTimeoutNow(transferee);
         }
         if (consensus.timers().quorumTick()) {
             if (RESTS < ++rests) {
@@ -95,7 +95,8 @@ final class Leader extends RoleBehavior {
                 rests = 0;
             }
             long successor = isLogStuck() || consensus.declinesLeadership() ? successor() : 0;
-            boolean deposed = consensus.config().elections().checkQuorum() && !checkQuorum();
+            var tracker = consensus.tracker();
+            boolean deposed = consensus.config().elections().checkQuorum() && !tracker.checkQuorum(consensus.id());
             if (deposed || isLeaving()) {
                 consensus.becomeFollower(consensus.term(), 0);
                 return;
@@ -181,22 +182,6 @@ final class Leader extends RoleBehavior {
         return best;
     }
 
-    private boolean checkQuorum() {
-        var tracker = consensus.tracker();
-        var self = tracker.progress(consensus.id());
-        if (self != null) {
-            self.setRecentlyActive(true);
-        }
-        boolean active = tracker.isQuorumActive();
-        for (long id : tracker.ids()) {
-            var member = tracker.progress(id);
-            if (id != consensus.id() && member != null) {
-                member.setRecentlyActive(false);
-            }
-        }
-        return active;
-    }
-
     // ------------------------------------------------------------ proposals
 
     @Override
@@ -249,7 +234,7 @@ final class Leader extends RoleBehavior {
     }
 
     private Outcome admit(long payloadBytes, boolean changesMembers) {
-        if (isLeaving() || !consensus.tracker().membership().contains(consensus.id())) {
+        if (isLeaving()) {
             // This member leads only until another one takes over.
             return Outcome.NOT_A_VOTER;
         }
@@ -299,7 +284,6 @@ final class Leader extends RoleBehavior {
 
     @Override
     void membershipChanged() {
-        var membership = consensus.tracker().membership();
         if (isLeaving()) {
             // The others must first learn that the change is committed, and apply it: see tick().
             consensus.timers().restartElection();
@@ -308,7 +292,7 @@ final class Leader extends RoleBehavior {
         if (!commit()) {
             replicator.greet();
         }
-        if (transferee != 0 && !membership.isVoter(transferee)) {
+        if (!consensus.tracker().membership().isVoter(transferee)) {
             transferee = 0;
         }
     }
@@ -316,9 +300,8 @@ final class Leader extends RoleBehavior {
     /** Starts a leadership transfer to an up-to-date voter; returns whether there is one. */
     private boolean transferLeadership() {
         for (long voter : consensus.tracker().membership().voters()) {
-            var member = consensus.tracker().progress(voter);
-            if (member != null && member.match() == consensus.log().lastIndex()) {
-                consensus.outbox().send(new Message.TimeoutNow(voter, consensus.id(), consensus.term()));
+            if (isUpToDate(voter)) {
+                sendTimeoutNow(voter);
                 return true;
             }
         }
@@ -371,8 +354,8 @@ final class Leader extends RoleBehavior {
             replicator.send(message.from(), true);
         }
         replicator.fill(message.from());
-        if (message.from() == transferee && member.match() == consensus.log().lastIndex()) {
-            sendTimeoutNow();
+        if (message.from() == transferee && isUpToDate(transferee)) {
+            sendTimeoutNow(transferee);
         }
         return Outcome.ACCEPTED;
     }
@@ -455,16 +438,20 @@ final class Leader extends RoleBehavior {
         consensus.timers().restartElection();
         transferee = voter;
         transferTicks = 0;
-        var member = consensus.tracker().progress(voter);
-        if (member != null && member.match() == consensus.log().lastIndex()) {
-            sendTimeoutNow();
+        if (isUpToDate(voter)) {
+            sendTimeoutNow(voter);
         } else {
             replicator.send(voter, true);
         }
     }
 
-    private void sendTimeoutNow() {
-        consensus.outbox().send(new Message.TimeoutNow(transferee, consensus.id(), consensus.term()));
+    private boolean isUpToDate(long id) {
+        var member = consensus.tracker().progress(id);
+        return member != null && member.match() == consensus.log().lastIndex();
+    }
+
+    private void sendTimeoutNow(long to) {
+        consensus.outbox().send(new Message.TimeoutNow(to, consensus.id(), consensus.term()));
     }
 
     // ------------------------------------------------------------ reads

@@ -50,12 +50,14 @@ final class Tracker {
         });
     }
 
-    /** Returns whether a quorum has responded since the last check. */
-    boolean isQuorumActive() {
-        return quorum.isReachedBy(id -> {
+    /** Returns whether a quorum has responded to the leader since the last check, and starts the next period. */
+    boolean checkQuorum(long leader) {
+        boolean active = quorum.isReachedBy(id -> {
             var member = progress.get(id);
-            return member != null && member.isRecentlyActive();
+            return id == leader || (member != null && member.isRecentlyActive());
         });
+        progress.forEach((id, member) -> member.setRecentlyActive(id == leader));
+        return active;
     }
 
     /** Returns the current membership. */
