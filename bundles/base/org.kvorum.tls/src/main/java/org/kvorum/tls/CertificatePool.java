@@ -19,7 +19,11 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Certificates that may have issued others. */
+/**
+ * Certificates that may have issued others.
+ *
+ * <p>The locations of the system's CA certificates are those of Go's {@code crypto/x509}.
+ */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class CertificatePool {
     /**

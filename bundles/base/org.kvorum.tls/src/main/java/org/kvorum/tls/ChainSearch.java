@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Looks for a valid chain from a certificate to a trusted one, by Go's rules. Unlike in the JDK, the validity, the
  * purposes and the constraints of the trusted certificate count too, and the key usage of the first certificate does
  * not. One object serves one search.
+ *
+ * <p>The rules, the limit on signatures and several messages follow Go's {@code crypto/x509}.
  */
 final class ChainSearch {
     static final String SERVER = "1.3.6.1.5.5.7.3.1";

@@ -10,7 +10,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encodable;
 
-/** The names that a CA may certify. They limit alternative names only, never the subject. */
+/**
+ * The names that a CA may certify. They limit alternative names only, never the subject.
+ *
+ * <p>The matching rules follow Go's {@code crypto/x509}.
+ */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class NameConstraints {
     private static final Pattern MAILBOX = Pattern.compile(

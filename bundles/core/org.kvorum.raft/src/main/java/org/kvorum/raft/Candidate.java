@@ -6,7 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.kvorum.bytes.Bytes;
 
-/** A member that requests votes, or asks in a pre-vote whether it would get them (thesis, section 9.6). */
+/**
+ * A member that requests votes, or asks in a pre-vote whether it would get them (thesis, section 9.6).
+ *
+ * <p>The handling of votes and pre-votes follows etcd-io/raft.
+ */
 final class Candidate extends RoleBehavior {
     private final boolean preVote;
 

@@ -8,6 +8,8 @@ import java.util.List;
 /**
  * The state that all roles share: term, vote, leader, log and membership. Changes the role, and filters messages before
  * the role receives them.
+ *
+ * <p>The rules for messages of other terms follow etcd-io/raft.
  */
 final class Consensus {
     private final RaftConfig config;

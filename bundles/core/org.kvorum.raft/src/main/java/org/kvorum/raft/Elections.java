@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
-/** The rules for requesting votes and for granting them (paper, sections 5.2 and 5.4.1). */
+/**
+ * The rules for requesting votes and for granting them (paper, sections 5.2 and 5.4.1).
+ *
+ * <p>The kinds of campaigns and their conditions follow etcd-io/raft.
+ */
 final class Elections {
     /** Own rule: a member that declines the leadership campaigns only after this many election timeouts. */
     private static final int DECLINING_TIMEOUTS = 4;

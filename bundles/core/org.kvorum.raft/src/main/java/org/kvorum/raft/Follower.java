@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 
-/** A member that follows a leader, or waits for one. */
+/**
+ * A member that follows a leader, or waits for one.
+ *
+ * <p>The responses to appends and snapshots follow etcd-io/raft.
+ */
 final class Follower extends RoleBehavior {
     Follower(Consensus consensus) {
         super(consensus);

@@ -3,7 +3,11 @@ package org.kvorum.raft;
 
 import java.util.ArrayDeque;
 
-/** The unanswered appends to a member, in order: a window limited by messages and by bytes. */
+/**
+ * The unanswered appends to a member, in order: a window limited by messages and by bytes.
+ *
+ * <p>The design follows {@code tracker.Inflights} of etcd-io/raft.
+ */
 final class Inflights {
     private final int maxMessages;
     private final long maxBytes;

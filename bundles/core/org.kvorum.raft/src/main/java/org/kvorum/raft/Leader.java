@@ -8,7 +8,11 @@ import java.util.Set;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireFormatException;
 
-/** A member that leads. It is created for one term, with the state that only a leader has. */
+/**
+ * A member that leads. It is created for one term, with the state that only a leader has.
+ *
+ * <p>Except for the own rules, it handles proposals and responses as the leader of etcd-io/raft does.
+ */
 final class Leader extends RoleBehavior {
     /**
      * If no voter takes over, the leader works for this many election timeouts before it asks again, because it takes

@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
-/** A set of voters that decides by majority. The empty set always agrees. */
+/**
+ * A set of voters that decides by majority. The empty set always agrees.
+ *
+ * <p>The design follows the package {@code quorum} of etcd-io/raft.
+ */
 public final class Majority {
     /** The commit index of the empty set: no limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;

@@ -14,6 +14,8 @@ import org.kvorum.bytes.Bytes;
  * member reads those that Raft {@linkplain #wanted wants}, and {@linkplain #lend lends} them to this log.
  *
  * <p>Belongs to the consensus thread, and must not change during a call of {@link Raft}. It never blocks.
+ *
+ * <p>Apart from the eviction, the design follows {@code MemoryStorage} of etcd-io/raft.
  */
 public final class MemoryLog {
     /** The most evicted entries whose checksums are kept. */

@@ -18,6 +18,8 @@ package org.kvorum.raft;
  *     +--- rejected, unreachable-+            |
  *     +------- through or failed -------------+
  * </pre>
+ *
+ * <p>The modes and the flow control follow the progress tracking of etcd-io/raft.
  */
 final class Progress {
     private final Inflights inflights;

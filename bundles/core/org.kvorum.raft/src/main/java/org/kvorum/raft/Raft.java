@@ -34,6 +34,8 @@ import org.kvorum.bytes.Bytes;
  *
  * <p>Belongs to one thread; no method blocks. An {@link AssertionError} means that the caller or the algorithm broke an
  * invariant: the member must stop.
+ *
+ * <p>The interface follows {@code RawNode} of etcd-io/raft, with asynchronous storage writes.
  */
 public final class Raft {
     private final Consensus consensus;

@@ -15,6 +15,8 @@ import java.util.Optional;
  *     |---------------------|---------|-----------|------------------|
  *     |------------- storage ----------------|------ unstable -------|
  * </pre>
+ *
+ * <p>The division of the log and the limit on applying entries follow etcd-io/raft.
  */
 final class RaftLog {
     private final MemoryLog storage;

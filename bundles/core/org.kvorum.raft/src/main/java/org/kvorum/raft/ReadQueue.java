@@ -14,6 +14,8 @@ import org.kvorum.bytes.Bytes;
  *
  * <p>Each read has a position. A heartbeat carries the position of the latest read, and its response confirms this read
  * and all earlier ones. So one round of heartbeats serves any number of reads.
+ *
+ * <p>The positions and their encoding follow the read-only requests of etcd-io/raft.
  */
 final class ReadQueue {
     private final long self;

@@ -22,6 +22,8 @@ import java.util.Optional;
  * </ul>
  *
  * <p>Messages may be lost, duplicated and reordered.
+ *
+ * <p>The design follows {@code Ready} of etcd-io/raft.
  */
 public final class Ready {
     private final Optional<SoftState> softState;

@@ -6,6 +6,8 @@ import org.kvorum.bytes.Bytes;
 
 /**
  * Sends entries to the other members, as fast as their progress allows (paper, section 5.3; thesis, section 10.2.2).
+ *
+ * <p>The choice between an append and a snapshot follows etcd-io/raft.
  */
 final class Replicator {
     private final Consensus consensus;

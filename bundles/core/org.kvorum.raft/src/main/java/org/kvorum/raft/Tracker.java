@@ -8,7 +8,11 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The current membership, with the progress of each member. */
+/**
+ * The current membership, with the progress of each member.
+ *
+ * <p>The design follows the progress tracking of etcd-io/raft.
+ */
 final class Tracker {
     private final Supplier<Inflights> windows;
     private final TreeMap<Long, Progress> progress = new TreeMap<>();

@@ -11,6 +11,8 @@ import java.util.List;
  *   --------------------+----------------+----------------
  *                     offset         inProgress          end
  * </pre>
+ *
+ * <p>The design follows the unstable log of etcd-io/raft.
  */
 final class Unstable {
     private final EntryDeque entries;

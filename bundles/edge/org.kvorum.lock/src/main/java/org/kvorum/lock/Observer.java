@@ -27,6 +27,8 @@ import org.kvorum.client.spi.LockQueue;
  * </pre>
  *
  * If a compaction has removed revisions while its watch was interrupted, it reads again.
+ *
+ * <p>The steps follow {@code Election.Observe} of etcd's package {@code concurrency}.
  */
 final class Observer implements RequestStream, ResumingWatch.Listener {
     private final LocalClient client;

@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Identifies callers and checks their permissions. {@link AuthState} has the users and roles; {@link AuthChanges}
  * changes them.
+ *
+ * <p>The checks follow etcd's auth store.
  */
 final class BackendAuthStore implements AuthStore {
     private static final Logger LOG = LoggerFactory.getLogger(BackendAuthStore.class);

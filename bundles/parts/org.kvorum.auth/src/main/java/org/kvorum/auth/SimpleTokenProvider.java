@@ -11,6 +11,8 @@ import org.osgi.service.component.annotations.Component;
 /**
  * Tokens that every member keeps in memory: 16 random letters, a dot, and the index of the login in the log. They are
  * lost when a member restarts.
+ *
+ * <p>The design and the format follow etcd's simple tokens.
  */
 @Component
 public final class SimpleTokenProvider implements TokenProvider {

@@ -26,6 +26,8 @@ import org.kvorum.spi.storage.Bucket;
  * {@link #leases}, which visit all leases.
  *
  * <p>The heap is used on the primary only. There, all other operations visit only the leases that they return.
+ *
+ * <p>The primary, the checkpoints and the spreading of expiry times follow etcd's lessor.
  */
 final class HeapLessor implements Lessor {
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;

@@ -30,7 +30,11 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.StoreView;
 
-/** The key-value store: an index in memory, and records in the backend. */
+/**
+ * The key-value store: an index in memory, and records in the backend.
+ *
+ * <p>The revisions and the division into index and backend follow etcd's package {@code mvcc}.
+ */
 final class MvccStore implements KvStore {
     private final Backend backend;
     private final StoreSeries series;

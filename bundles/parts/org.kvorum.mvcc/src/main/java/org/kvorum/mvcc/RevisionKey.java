@@ -11,6 +11,8 @@ import org.kvorum.spi.storage.CorruptStoreException;
  * The key of a record in the backend: main revision, an underscore, sub revision; one more byte marks a deletion. As
  * bytes it sorts in the order of the changes.
  *
+ * <p>The format is that of etcd's package {@code mvcc}.
+ *
  * @param main the revision
  * @param sub the position in the revision
  * @param tombstone whether the record is a deletion

@@ -32,6 +32,8 @@ import org.kvorum.spi.storage.WriteBatch;
  *
  * <p>{@code engineLock} is held while the engine writes, and while a store is replaced; only tasks of the commit loop,
  * migrations, the steps of a scrub and {@link #close()} take it.
+ *
+ * <p>Batched commits behind a read buffer follow etcd's backend.
  */
 public final class BufferedBackend implements Backend {
     /** How long a defragmentation waits for the readers of an older state. */

@@ -22,7 +22,11 @@ import org.kvorum.raft.HardState;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 
-/** An open log for appending. */
+/**
+ * An open log for appending.
+ *
+ * <p>The format of the segments and their records is that of etcd's WAL.
+ */
 final class FileWal implements Wal {
     /** A batch is written in parts of about this size, so that a large one needs no second copy in memory. */
     private static final int WRITE_BYTES = 1 << 20;

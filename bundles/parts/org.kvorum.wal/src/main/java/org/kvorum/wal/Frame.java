@@ -4,6 +4,8 @@ package org.kvorum.wal;
 /**
  * The length field before each record: the low 56 bits have the record's length, the top byte has a flag and the number
  * of padding bytes.
+ *
+ * <p>The format is that of etcd's WAL.
  */
 final class Frame {
     /** The size of the length field. The length of every frame is a multiple of it. */

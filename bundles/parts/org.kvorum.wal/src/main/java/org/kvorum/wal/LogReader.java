@@ -26,6 +26,8 @@ import org.kvorum.bytes.Bytes;
  * acknowledged; reading ends there. This is possible only in the last segment, and only if the file ends within the
  * record, or if a whole sector of the record is zero and no later record shows that it was synced ({@link #checkRest}).
  * Everything else, even a single wrong byte, is corruption and causes a {@link WalException}.
+ *
+ * <p>Like etcd's WAL decoder, it recognizes an interrupted write by a sector of zeros.
  */
 final class LogReader implements Closeable {
     private static final VarHandle LITTLE_ENDIAN =

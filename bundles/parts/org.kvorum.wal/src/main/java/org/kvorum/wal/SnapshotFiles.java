@@ -18,7 +18,11 @@ import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 
-/** The {@code .snap} files: {@code snappb.snapshot}, a checksum and a {@code raftpb.Snapshot}. */
+/**
+ * The {@code .snap} files: {@code snappb.snapshot}, a checksum and a {@code raftpb.Snapshot}.
+ *
+ * <p>The format is that of etcd's package {@code snap}.
+ */
 final class SnapshotFiles {
     private static final String SUFFIX = ".snap";
 

@@ -31,6 +31,8 @@ import org.kvorum.concurrent.EventLoop;
  * {@link #processed}. A watcher is lagging if its stream is not ready, or if it starts in the past. A lagging watcher
  * has its own next revision; {@link CatchUp} sends it the missed events from the recent changes or from the store,
  * between slices of the live feed. So a slow stream does not delay others and needs almost no memory.
+ *
+ * <p>The division into synced and lagging watchers follows etcd's watchable store.
  */
 final class LoopWatchHub implements WatchHub {
     private static final int SLICE_CHANGES_MAX = 128;

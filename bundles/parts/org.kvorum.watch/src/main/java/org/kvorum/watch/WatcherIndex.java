@@ -8,6 +8,8 @@ import org.kvorum.bytes.Bytes;
 
 /**
  * Finds the watchers of a key: a hash map for single keys, a tree for ranges. A watcher is in only one index at a time.
+ *
+ * <p>The design follows etcd's watcher groups.
  */
 final class WatcherIndex {
     private final Map<Bytes, WatcherBucket> singles = new HashMap<>();

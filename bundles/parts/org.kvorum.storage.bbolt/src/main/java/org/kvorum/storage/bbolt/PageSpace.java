@@ -12,6 +12,8 @@ import java.util.TreeMap;
  * Knows which pages of a file are free. A page that a transaction removes from the trees becomes free when no reader
  * sees an older state, and not before the next transaction. So after a crash, the state before the last transaction is
  * still complete. Used by the writer only.
+ *
+ * <p>The delayed reuse of pages follows bbolt's freelist.
  */
 final class PageSpace {
     /** About the number of pages below a branch of leaves. A start reads all of them if the branch has changed. */

@@ -14,6 +14,8 @@ import org.kvorum.bytes.wire.Backing;
 
 /**
  * A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order.
+ *
+ * <p>The layout is that of bbolt's pages.
  */
 final class TreePage {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);

@@ -18,6 +18,8 @@ import org.kvorum.raft.RaftCodec;
  * 0x01 | count | (size | Entry) … | commit                      directly follows the previous append
  * 0x02 | size | Message                                         anything else
  * </pre>
+ *
+ * <p>The format is that of etcd's package {@code rafthttp}.
  */
 final class AppendEncoder implements StreamEncoder {
     static final int HEARTBEAT = 0;

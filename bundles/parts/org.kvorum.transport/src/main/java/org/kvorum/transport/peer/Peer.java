@@ -16,7 +16,11 @@ import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerUrls;
 
-/** The connections to one other member. A remote, which is not in the membership yet, has no streams. */
+/**
+ * The connections to one other member. A remote, which is not in the membership yet, has no streams.
+ *
+ * <p>The streams, the pipeline and the remotes follow etcd's package {@code rafthttp}.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class Peer {
     private static final Duration PROBE_MARGIN = Duration.ofSeconds(1);

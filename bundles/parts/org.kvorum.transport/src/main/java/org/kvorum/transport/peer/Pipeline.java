@@ -19,7 +19,11 @@ import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends messages as single requests while no stream is connected. */
+/**
+ * Sends messages as single requests while no stream is connected.
+ *
+ * <p>The design follows the pipeline of etcd's package {@code rafthttp}.
+ */
 final class Pipeline {
     static final int QUEUED_MAX = 64;
     static final int IN_FLIGHT_MAX = 4;

@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the cluster version equal to the version of the oldest member. The leader polls the versions of all members at
  * intervals, and proposes a change if necessary. Runs on its loop until that is closed.
+ *
+ * <p>The protocol follows etcd's version monitor.
  */
 public final class ClusterVersions {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVersions.class);

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * Starts and ends downgrades of the cluster. During a downgrade, each member can be replaced by one of the target
  * version. After the last one, the leader ends the downgrade. Thread-safe.
  *
+ * <p>The protocol follows etcd's downgrades.
+ *
  * @param catchUp completes when this member has applied everything that was acknowledged before
  * @param propose proposes a command and completes when it is applied
  */

@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
  * Rejects membership changes that could leave the cluster without a quorum ({@code --strict-reconfig-check}). Counts
  * the members that have started, and those that have been connected to this one for a while. Thread-safe.
  *
+ * <p>The rules follow etcd's checks of a reconfiguration.
+ *
  * @param strict whether the guard is active; otherwise it allows all changes
  * @param activeSinceNanos returns the time since when a member is connected, or empty
  */

@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Generates request ids that are unique in the cluster, also after a restart. An id consists of two bytes of the member
  * id, five bytes of the start time, and a counter in the lowest byte. The counter may overflow into the time, because
  * the time advances faster.
+ *
+ * <p>The layout follows etcd's package {@code idutil}.
  */
 public final class RequestIds {
     private static final int MEMBER_SHIFT = 48;

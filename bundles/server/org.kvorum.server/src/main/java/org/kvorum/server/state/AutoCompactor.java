@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Compacts the history at intervals while this member is the leader. It keeps either the revisions of a period, or a
  * number of revisions. Runs on a loop.
+ *
+ * <p>The modes and their intervals follow etcd's package {@code v3compactor}.
  */
 public final class AutoCompactor {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);

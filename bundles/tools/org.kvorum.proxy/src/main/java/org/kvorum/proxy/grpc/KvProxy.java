@@ -15,7 +15,11 @@ import org.kvorum.concurrent.Ticker;
 import org.kvorum.proto.etcdserverpb.CompactionRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
-/** Serves serializable reads from a cache, as far as possible. */
+/**
+ * Serves serializable reads from a cache, as far as possible.
+ *
+ * <p>The design follows etcd's gRPC proxy.
+ */
 final class KvProxy implements UpstreamCalls {
     private final UpstreamCalls cluster;
     private final RangeCache cache;

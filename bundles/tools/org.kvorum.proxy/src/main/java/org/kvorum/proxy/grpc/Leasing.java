@@ -44,6 +44,8 @@ import org.slf4j.LoggerFactory;
  * of a key while it owns the leasing key, which is the key with the leasing prefix, attached to the lease of the proxy.
  * Every write through a proxy happens only if no other proxy owns a leasing key for it. Otherwise the writer sets the
  * leasing key to {@code REVOKE}, and waits until its owner has deleted it. Thread-safe.
+ *
+ * <p>The protocol is that of etcd's package {@code leasing}.
  */
 final class Leasing implements UpstreamCalls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);

@@ -31,6 +31,8 @@ import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
  * Puts the keys of all clients below a prefix, and removes it from responses. In the messages of these services, every
  * field {@code key}, {@code keys} and {@code name} of type {@code bytes} contains keys, and {@code range_end} is the
  * end of a range.
+ *
+ * <p>The mapping of keys follows etcd's package {@code namespace}.
  */
 final class Namespace implements ChannelSource {
     private static final Set<String> SERVICES = Set.of(

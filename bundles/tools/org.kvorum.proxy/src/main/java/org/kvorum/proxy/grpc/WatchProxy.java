@@ -23,6 +23,8 @@ import org.kvorum.proto.etcdserverpb.WatchResponse;
  * Serves the watches of all clients. Equal watches share one watch of the cluster, as soon as they have reached the
  * same revision. A client that does not read gets its own watch later, so that it delays nobody and needs no memory.
  * Thread-safe.
+ *
+ * <p>The sharing of watches follows etcd's gRPC proxy.
  */
 final class WatchProxy {
     private static final long NO_WATCH = -1;

@@ -13,7 +13,11 @@ import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.command.TerminalProgress;
 
-/** {@code check datascale}: writes many keys, and measures how much memory the member needs for them. */
+/**
+ * {@code check datascale}: writes many keys, and measures how much memory the member needs for them.
+ *
+ * <p>The loads and the result lines are those of etcdctl.
+ */
 final class CheckDatascale implements CommandHandler {
     private static final Map<String, Load> LOADS = Map.of(
             "s", new Load(10_000, 50),

@@ -12,7 +12,11 @@ import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.command.TerminalProgress;
 
-/** {@code check perf}: writes at a fixed rate, and evaluates throughput and latency. */
+/**
+ * {@code check perf}: writes at a fixed rate, and evaluates throughput and latency.
+ *
+ * <p>The loads, the limits and the result lines are those of etcdctl.
+ */
 final class CheckPerf implements CommandHandler {
     private static final Duration A_MINUTE = Duration.ofMinutes(1);
     private static final Map<String, Load> LOADS = Map.of(
