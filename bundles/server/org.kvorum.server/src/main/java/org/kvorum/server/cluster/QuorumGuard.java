@@ -56,16 +56,13 @@ public record QuorumGuard(
         }
         var voters = voters();
         var rest = voters.stream().filter(member -> member.id() != id).toList();
-        if (started(rest) < MemberInfo.quorum(rest.size())) {
+        long quorum = MemberInfo.quorum(rest.size());
+        if (started(rest) < quorum) {
             return refuse("remove", ErrorCode.NOT_ENOUGH_STARTED_MEMBERS);
         }
-        // The removal of a disconnected member does not weaken the current quorum.
-        if (id != memberId && activeSinceNanos.apply(id).isEmpty()) {
-            return Optional.empty();
-        }
-        return connected(voters) - 1 < MemberInfo.quorum(voters.size() - 1L)
-                ? refuse("remove", ErrorCode.UNHEALTHY)
-                : Optional.empty();
+        // If the cluster loses a working voter, it needs one to spare.
+        boolean working = id == memberId || activeSinceNanos.apply(id).isPresent();
+        return working && connected(voters) <= quorum ? refuse("remove", ErrorCode.UNHEALTHY) : Optional.empty();
     }
 
     /** Returns the reason if no learner may be promoted now, or empty. */
