@@ -124,10 +124,6 @@
                   <shadedPattern>org.kvorum.shaded.io.netty</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>org.bouncycastle</pattern>
-                  <shadedPattern>org.kvorum.shaded.org.bouncycastle</shadedPattern>
-                </relocation>
-                <relocation>
                   <pattern>org.snakeyaml</pattern>
                   <shadedPattern>org.kvorum.shaded.org.snakeyaml</shadedPattern>
                 </relocation>

@@ -14,9 +14,9 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The bundle for TLS contains only a part of Bouncy Castle, while its own tests have all of it. */
+/** The bundle for TLS contains only a relocated part of Bouncy Castle, while its own tests have all of it. */
 final class PackedLibraryTest {
-    private static final Pattern USED = Pattern.compile("org/bouncycastle/[\\w/$]+");
+    private static final Pattern USED = Pattern.compile("org/kvorum/tls/shaded/bouncycastle/[\\w/$]+");
 
     @Test
     void everyClassThatWeUseWorksWithoutTheRestOfTheLibrary() throws Exception {
@@ -30,7 +30,8 @@ final class PackedLibraryTest {
                         new URLClassLoader(new URL[] {bundle.toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
             var used = new TreeSet<String>();
             for (var entry : Collections.list(jar.entries())) {
-                if (entry.getName().startsWith("org/kvorum/") && entry.getName().endsWith(".class")) {
+                assertThat(entry.getName()).doesNotStartWith("org/bouncycastle");
+                if (entry.getName().matches("org/kvorum/tls/[^/]+\\.class")) {
                     var content = new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.ISO_8859_1);
                     USED.matcher(content)
                             .results()

@@ -31,6 +31,9 @@ final class LicensesTest {
     private static final Pattern COMMON =
             Pattern.compile(".*/|.*module-info\\.class|META-INF/([^/]+|services/.*)|org/kvorum/.*");
 
+    /** Relocation changes the name and the content of a class. */
+    private static final String RELOCATED = "org/kvorum/tls/shaded/";
+
     /** The libraries that are packed into our bundles, by the name of the bundle. */
     private static final Map<String, List<Library>> PACKED = new HashMap<>();
 
@@ -125,10 +128,16 @@ final class LicensesTest {
     private static List<Library> packedInto(BuiltBundle bundle) throws IOException {
         var content = content(bundle.jar());
         var unknown = new HashSet<>(content.keySet());
+        var relocated = bundle.entries(".class").keySet().stream()
+                .filter(name -> name.startsWith(RELOCATED))
+                .map(name -> name.replace(RELOCATED, "org/"))
+                .toList();
+        unknown.addAll(relocated);
         var found = new ArrayList<Library>();
         for (var library : Library.listedIn(bundle.jar().resolveSibling(".")).entrySet()) {
             var shared = content(library.getValue());
-            shared.entrySet().retainAll(content.entrySet());
+            shared.entrySet()
+                    .removeIf(file -> !content.entrySet().contains(file) && !relocated.contains(file.getKey()));
             if (!shared.isEmpty()) {
                 found.add(library.getKey());
                 unknown.removeAll(shared.keySet());

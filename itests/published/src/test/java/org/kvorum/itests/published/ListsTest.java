@@ -20,10 +20,7 @@ final class ListsTest {
             "io.netty:netty-bom",
             "com.google.protobuf:protobuf-bom",
             "com.google.code.gson:gson",
-            "org.slf4j:slf4j-api",
-            "org.bouncycastle:bcprov-jdk18on",
-            "org.bouncycastle:bcutil-jdk18on",
-            "org.bouncycastle:bcpkix-jdk18on");
+            "org.slf4j:slf4j-api");
 
     @Test
     void billOfMaterialsNamesEveryBundle() {
