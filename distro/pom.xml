@@ -18,6 +18,7 @@
   <properties>
     <kvorum.home>${project.build.directory}/kvorum</kvorum.home>
     <kvorum.deb>${project.build.directory}/deb</kvorum.deb>
+    <kvorum.pages>${project.build.directory}/pages</kvorum.pages>
     <build.started>${maven.build.timestamp}</build.started>
     <phase.prepare>prepare-package</phase.prepare>
     <phase.assemble>package</phase.assemble>
@@ -488,6 +489,22 @@
                 <replaceregexp file="${kvorum.home}/index.xml" match="increment=&quot;\d+&quot;" replace="increment=&quot;0&quot;"/>
                 <delete dir="${kvorum.deb}"/>
                 <delete dir="${project.build.directory}/filtered"/>
+                <!-- the documentation, without links to files that are not shipped -->
+                <delete dir="${kvorum.pages}"/>
+                <copy todir="${kvorum.pages}">
+                  <fileset dir="${kvorum.root}" includes="README.md,CHANGELOG.md,docs/**"/>
+                </copy>
+                <copy file="${kvorum.root}/SECURITY.md" todir="${kvorum.pages}/docs"/>
+                <fileset id="pages" dir="${kvorum.pages}" includes="**/*.md"/>
+                <replace file="${kvorum.pages}/README.md" encoding="UTF-8" token="](SECURITY" value="](docs/SECURITY"/>
+                <replace file="${kvorum.pages}/docs/SECURITY.md" encoding="UTF-8" token="](docs/" value="]("/>
+                <replace dir="${kvorum.pages}/docs" includes="**/*.md" encoding="UTF-8" token="../SECURITY.md" value="SECURITY.md"/>
+                <replaceregexp flags="g" encoding="UTF-8" match="\[([^\]]+)\]\((?:\.\./)*((?:itests|bundles|distro|examples|CONTRIBUTING)[^)#]*)[^)]*\)" replace="\1 (`\2` in the sources)">
+                  <fileset refid="pages"/>
+                </replaceregexp>
+                <replaceregexp flags="g" encoding="UTF-8" match="(`[^`]+`) \(\1 in the sources\)" replace="\1 (in the sources)">
+                  <fileset refid="pages"/>
+                </replaceregexp>
                 <copy todir="${kvorum.deb}/usr/lib/systemd/system">
                   <fileset dir="${project.basedir}/systemd" includes="*.service"/>
                   <!-- the Debian package uses other directories, and a permanent user -->

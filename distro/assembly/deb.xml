@@ -62,7 +62,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${kvorum.root}/docs</directory>
+      <directory>${kvorum.pages}/docs</directory>
       <outputDirectory>usr/share/doc/kvorum</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

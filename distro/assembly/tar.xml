@@ -35,19 +35,10 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${kvorum.root}/docs</directory>
-      <outputDirectory>docs</outputDirectory>
+      <directory>${kvorum.pages}</directory>
+      <outputDirectory>/</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${kvorum.root}</directory>
-      <outputDirectory>/</outputDirectory>
-      <includes>
-        <include>README.md</include>
-        <include>CHANGELOG.md</include>
-      </includes>
-      <fileMode>0644</fileMode>
     </fileSet>
   </fileSets>
 </assembly>

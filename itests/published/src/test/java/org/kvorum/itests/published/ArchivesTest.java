@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,6 +55,24 @@ final class ArchivesTest {
                         top + "plugins/README",
                         top + "systemd/kvorum.service");
         assertThat(archive).noneMatch(entry -> entry.name().contains("/cache/"));
+    }
+
+    @Test
+    void pagesLinkOnlyToFilesThatAreShipped() {
+        var link = Pattern.compile("\\]\\(([^)#:]+)[)#]");
+        for (var entries : List.of(archive, laidDown)) {
+            var shipped = entries.stream()
+                    .map(entry -> Path.of(entry.name()).normalize())
+                    .toList();
+            var targets = entries.stream()
+                    .filter(entry -> entry.name().endsWith(".md"))
+                    .flatMap(page -> link.matcher(new String(page.content().array(), StandardCharsets.UTF_8))
+                            .results()
+                            .map(found -> Path.of(page.name())
+                                    .resolveSibling(found.group(1))
+                                    .normalize()));
+            assertThat(targets).isNotEmpty().isSubsetOf(shipped);
+        }
     }
 
     @Test
