@@ -4,7 +4,6 @@ package org.kvorum.tls;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -49,6 +48,9 @@ final class HandshakeErrors {
         if (last instanceof ClosedChannelException || message.contains("closed while SSL/TLS handshake")) {
             return "EOF";
         }
+        if (message.contains("Connection reset")) {
+            return "read: connection reset by peer";
+        }
         if (message.contains("NO_COMMON_SIGNATURE_ALGORITHMS")) {
             return "tls: peer doesn't support any of the certificate's signature algorithms";
         }
@@ -56,7 +58,10 @@ final class HandshakeErrors {
         if (reason.find()) {
             return "tls: " + reason.group(1).toLowerCase(Locale.ROOT).replace('_', ' ');
         }
-        return last instanceof CertificateException || last.getMessage() != null ? message : last.toString();
+        // Netty's native transport begins with the system call and the number of the error.
+        return last.getMessage() == null
+                ? last.toString()
+                : message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
     }
 
     static String address(SocketAddress address) {

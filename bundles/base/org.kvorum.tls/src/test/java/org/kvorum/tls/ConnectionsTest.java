@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.OpenSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +91,26 @@ final class ConnectionsTest {
 
     private ClientTlsOptions anonymous() {
         return asking(new TlsFiles("", "", authority.file().toString(), ""));
+    }
+
+    @Test
+    @Tag("full")
+    void closesAClientThatDoesNotReadWithoutAWarning() throws Exception {
+        var output = new ByteArrayOutputStream();
+        var handler = new StreamHandler(output, new SimpleFormatter());
+        var netty = Logger.getLogger("io.netty.handler.ssl.SslHandler");
+        netty.addHandler(handler);
+        try (var echo = new EchoServer(open());
+                var socket = authority.sockets(server).createSocket()) {
+            socket.setReceiveBufferSize(4096);
+            socket.connect(echo.address());
+            socket.getOutputStream().write(new byte[32 << 20]);
+            echo.closeConnections();
+        } finally {
+            netty.removeHandler(handler);
+        }
+        handler.flush();
+        assertThat(output.toString(StandardCharsets.UTF_8)).isEmpty();
     }
 
     @Test

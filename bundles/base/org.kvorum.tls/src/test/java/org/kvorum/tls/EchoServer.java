@@ -89,6 +89,11 @@ final class EchoServer implements AutoCloseable {
         keeps = true;
     }
 
+    /** Closes all connections, and waits for that. */
+    void closeConnections() {
+        connections.close().awaitUninterruptibly();
+    }
+
     InetSocketAddress address() {
         return (InetSocketAddress) listener.localAddress();
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -18,6 +19,10 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -72,6 +77,22 @@ public final class TestCertificates {
     /** Returns the certificate of the authority. */
     public Issued self() {
         return self;
+    }
+
+    /** Returns sockets that trust this CA and present the certificate. They check no host name. */
+    public SSLSocketFactory sockets(Issued own) throws IOException, GeneralSecurityException {
+        var password = "unused".toCharArray();
+        var store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry("own", own.key(), password, own.chain().toArray(X509Certificate[]::new));
+        store.setCertificateEntry("ca", self().certificate());
+        var keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store, password);
+        var trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        var context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return context.getSocketFactory();
     }
 
     /** Returns the file with the certificate of the authority. */

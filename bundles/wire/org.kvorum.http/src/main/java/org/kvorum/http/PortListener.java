@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import org.kvorum.http.http2.Http2Connection;
 import org.kvorum.http.http2.SocketReads;
 import org.kvorum.http.web.WebDispatcher;
+import org.kvorum.sockets.AcceptFailures;
 import org.kvorum.text.ErrorText;
 
 /** Accepts the connections at one address until it is closed. */
@@ -63,6 +64,7 @@ final class PortListener {
         if (!bound.isSuccess()) {
             throw new IOException(ErrorText.of(bound.cause()), bound.cause());
         }
+        bound.channel().pipeline().addLast(new AcceptFailures());
         return new PortListener(bound.channel(), connections);
     }
 

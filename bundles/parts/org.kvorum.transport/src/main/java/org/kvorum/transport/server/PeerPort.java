@@ -23,6 +23,7 @@ import org.kvorum.api.transport.RecoveringPeerHandler;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.http.web.HttpRouter;
+import org.kvorum.sockets.AcceptFailures;
 import org.kvorum.sockets.ConnectionLimiter;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.RequestDecoder;
@@ -87,6 +88,7 @@ public final class PeerPort implements AutoCloseable {
         if (!bound.isSuccess()) {
             throw new IOException(ErrorText.of(bound.cause()), bound.cause());
         }
+        bound.channel().pipeline().addLast(new AcceptFailures());
         listeners.add(bound.channel());
         if (url.unix()) {
             socketFiles.add(Path.of(url.host()));

@@ -18,7 +18,9 @@ import java.util.Iterator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.sockets.AcceptFailures;
 import org.kvorum.sockets.Sockets;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.ErrorText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,7 @@ final class TcpGateway implements AutoCloseable {
                 .channelFactory(sockets.server())
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childHandler(new Entrance())
                 .bind(address)
                 .awaitUninterruptibly();
@@ -58,6 +61,7 @@ final class TcpGateway implements AutoCloseable {
             close();
             throw new IOException("cannot listen on " + address + ": " + ErrorText.of(bound.cause()), bound.cause());
         }
+        bound.channel().pipeline().addLast(new AcceptFailures());
         this.listening = bound.channel();
     }
 
@@ -84,6 +88,13 @@ final class TcpGateway implements AutoCloseable {
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
             connect(ctx.channel(), targets.next().iterator());
+        }
+
+        /** The client may also fail before it has an endpoint. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            UnexpectedErrors.log("closing a connection after an error", cause);
+            var unused = ctx.close();
         }
     }
 
