@@ -42,10 +42,7 @@
     <module>itests</module>
   </modules>
 
-  <!--
-    Every version stands here and nowhere else. A release may be listed whose natives or transitive files are missing:
-    check a bump with a full clean build.
-  -->
+  <!-- All versions are declared here. Check an update with a full clean build. -->
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -58,9 +55,7 @@
     <kvorum.scm>scm:git:${kvorum.url}</kvorum.scm>
 
     <bnd.version>7.3.0</bnd.version>
-    <!-- newest there is; mixes well with the others -->
     <bnd.export.version>7.1.0</bnd.export.version>
-    <!-- likewise -->
     <bnd.indexer.version>7.1.0</bnd.indexer.version>
     <bnd.cli.version>7.1.0</bnd.cli.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -69,7 +64,6 @@
 
     <netty.version>4.2.22.Final</netty.version>
     <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
-    <!-- the protoc plugin of later releases is missing -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <guava.version>33.6.0-jre</guava.version>

@@ -11,7 +11,7 @@ import org.kvorum.bytes.wire.WireFormatException;
 /**
  * A member that leads. It is created for one term, with the state that only a leader has.
  *
- * <p>Except for the own rules, it handles proposals and responses as the leader of etcd-io/raft does.
+ * <p>Except where a comment says "own rule", it handles proposals and responses as the leader of etcd-io/raft does.
  */
 final class Leader extends RoleBehavior {
     /**

@@ -3,7 +3,6 @@ package org.kvorum.itests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +43,8 @@ class ReplacedFilesTest {
     }
 
     private static void replace(KvorumProcess member, Path used, Path old) throws Exception {
-        var script = "kill -STOP $0 || exit 0; mv \"$1\" \"$2\" && cp -R \"$2\" \"$1\"; status=$?; kill -CONT $0; exit $status";
+        var script =
+                "kill -STOP $0 || exit 0; mv \"$1\" \"$2\" && cp -R \"$2\" \"$1\"; status=$?; kill -CONT $0; exit $status";
         var shell = new ProcessBuilder("sh", "-c", script, "" + member.pid(), used.toString(), old.toString());
         assertThat(shell.start().waitFor()).isZero();
     }
