@@ -36,8 +36,15 @@ class ResetTest {
     private static final List<String> REQUESTS = List.of(
             "GET /version HTTP/1.1\r\nHost: a\r\n\r\n",
             "POST /v3/kv/range HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n{",
-            "GET /v3/watch HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
-                    + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n",
+            """
+            GET /v3/watch HTTP/1.1\r
+            Host: a\r
+            Connection: Upgrade\r
+            Upgrade: websocket\r
+            Sec-WebSocket-Version: 13\r
+            Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r
+            \r
+            """,
             "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 
     private final long seed = Long.getLong("kvorum.seed", 1);
