@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 import base64
+import itertools
 import json
 import re
 
@@ -97,6 +98,26 @@ def transactions_in_detail(s):
     s.http("POST", "/v3/kv/range", {"key": a, "range_end": "AA==", "max_mod_revision": 10, "limit": 1})
     s.http("POST", "/v3/kv/range", {"key": a, "range_end": "AA==", "limit": -1, "keys_only": True})
     s.http("POST", "/v3/kv/deleterange", {"key": "AA==", "range_end": "AA=="})
+
+
+def transactions_with_two_faults(s):
+    """Which error a transaction returns, for each pair of operations that would fail."""
+    for _ in range(3):
+        s.http("POST", "/v3/kv/put", {"key": b64("history")})
+    s.http("POST", "/v3/kv/compaction", {"revision": s.revision()})
+
+    def faults(key):
+        return [
+            {"request_put": {"key": key, "lease": 404}},
+            {"request_put": {"key": key, "ignore_lease": True}},
+            {"request_put": {"key": key, "lease": 404, "ignore_value": True}},
+            {"request_range": {"key": key, "revision": 1}},
+            {"request_range": {"key": key, "revision": 1000000}},
+        ]
+
+    for first, second in itertools.product(faults(b64("missing1")), faults(b64("missing2"))):
+        s.http("POST", "/v3/kv/txn", {"success": [first, second]})
+        s.http("POST", "/v3/kv/txn", {"success": [{"request_txn": {"success": [first]}}, second]})
 
 
 def hashes_with_leases(s):
@@ -285,5 +306,6 @@ GROUPS = [
         endpoints,
     ),
     Group("details", transactions_in_detail, watching_in_detail, hashes_with_leases),
+    Group("faults", transactions_with_two_faults),
     Group("pages", series, variables),
 ]

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore.LeaseBook;
@@ -18,8 +20,8 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /**
- * One run of a transaction. First evaluates all conditions, including those of nested transactions, on the state
- * before. Then checks everything that could fail on the chosen branches. Only after that executes the operations.
+ * One run of a transaction, with the rules of etcd's package {@code txn}. The first pass evaluates the conditions and
+ * checks the operations of the chosen branches, all on the state before. The second pass executes these operations.
  */
 final class TxnRun {
     private final Records records;
@@ -30,8 +32,8 @@ final class TxnRun {
     private final boolean wantReads;
     private final StoreSeries series;
 
-    /** The results of the conditions of all transactions on the chosen branches, outer transactions first. */
-    private final List<Boolean> path = new ArrayList<>();
+    /** For each transaction that remains to be executed, whether its conditions hold; outer transactions first. */
+    private final Queue<Boolean> outcomes = new ArrayDeque<>();
 
     /** The results with pairs that are still in the store. */
     private final List<StoredPairs> stored = new ArrayList<>(0);
@@ -44,7 +46,6 @@ final class TxnRun {
 
     private boolean responseTooLarge;
 
-    private int steps;
     /** The number of reads that the writer does not count: conditions, and reads of a transaction without writes. */
     private int readOperations;
 
@@ -89,17 +90,10 @@ final class TxnRun {
      */
     WriteResult run(TxnRequest txn, long responseBytesMax) {
         responseBytesLeft = responseBytesMax;
-        choose(txn);
-        steps = 0;
-        var refused = writer == null ? null : checkPuts(txn);
-        if (refused == null) {
-            steps = 0;
-            refused = checkRanges(txn);
-        }
+        var refused = prepare(txn);
         if (refused != null) {
             return new WriteResult.Refused(refused);
         }
-        steps = 0;
         var result = execute(txn);
         series.ended(readOperations);
         if (responseTooLarge) {
@@ -109,18 +103,24 @@ final class TxnRun {
         return result;
     }
 
-    private void choose(TxnRequest txn) {
-        boolean holds = holds(txn.compare());
-        path.add(holds);
-        for (var op : holds ? txn.success() : txn.failure()) {
-            if (op instanceof RequestOp.Txn nested) {
-                choose(nested.request());
+    /** Chooses the branches, and returns the error of their first operation that would fail. */
+    private @Nullable ErrorCode prepare(TxnRequest txn) {
+        boolean succeeded = holds(txn.compare());
+        outcomes.add(succeeded);
+        for (var op : succeeded ? txn.success() : txn.failure()) {
+            ErrorCode refused = null;
+            if (op instanceof RequestOp.Put put) {
+                refused = check(put.request());
+            } else if (op instanceof RequestOp.Range range) {
+                refused = check(range.request());
+            } else if (op instanceof RequestOp.Txn nested) {
+                refused = prepare(nested.request());
+            }
+            if (refused != null) {
+                return refused;
             }
         }
-    }
-
-    private List<RequestOp> branch(TxnRequest txn) {
-        return path.get(steps++) ? txn.success() : txn.failure();
+        return null;
     }
 
     private boolean holds(List<Compare> guards) {
@@ -178,41 +178,12 @@ final class TxnRun {
         };
     }
 
-    private @Nullable ErrorCode checkPuts(TxnRequest txn) {
-        for (var op : branch(txn)) {
-            ErrorCode refused = null;
-            if (op instanceof RequestOp.Put put) {
-                refused = check(put.request());
-            } else if (op instanceof RequestOp.Txn nested) {
-                refused = checkPuts(nested.request());
-            }
-            if (refused != null) {
-                return refused;
-            }
-        }
-        return null;
-    }
-
     private @Nullable ErrorCode check(PutRequest put) {
-        if ((put.ignoreValue() || put.ignoreLease()) && before.root().findLive(put.key()) == null) {
-            return ErrorCode.KEY_NOT_FOUND;
+        if (put.lease() != 0 && leases != null && !leases.exists(put.lease())) {
+            return ErrorCode.LEASE_NOT_FOUND;
         }
-        return put.lease() != 0 && leases != null && !leases.exists(put.lease()) ? ErrorCode.LEASE_NOT_FOUND : null;
-    }
-
-    private @Nullable ErrorCode checkRanges(TxnRequest txn) {
-        for (var op : branch(txn)) {
-            ErrorCode refused = null;
-            if (op instanceof RequestOp.Range range) {
-                refused = check(range.request());
-            } else if (op instanceof RequestOp.Txn nested) {
-                refused = checkRanges(nested.request());
-            }
-            if (refused != null) {
-                return refused;
-            }
-        }
-        return null;
+        boolean needsKey = put.ignoreValue() || put.ignoreLease();
+        return needsKey && before.root().findLive(put.key()) == null ? ErrorCode.KEY_NOT_FOUND : null;
     }
 
     private @Nullable ErrorCode check(RangeRequest range) {
@@ -227,9 +198,9 @@ final class TxnRun {
     }
 
     private WriteResult.Txn execute(TxnRequest txn) {
-        boolean succeeded = path.get(steps);
+        boolean succeeded = outcomes.remove();
         var responses = new ArrayList<TxnOpResult>();
-        for (var op : branch(txn)) {
+        for (var op : succeeded ? txn.success() : txn.failure()) {
             if (op instanceof RequestOp.Range range) {
                 if (wantReads && !dropsPairs()) {
                     var rows = read(range.request());

@@ -145,10 +145,7 @@ final class Model {
     WriteResult txn(TxnRequest txn, boolean wantReads) {
         var path = new ArrayList<Boolean>();
         choose(txn, path);
-        var refused = refusal(txn, new ArrayList<>(path), true);
-        if (refused == null) {
-            refused = refusal(txn, new ArrayList<>(path), false);
-        }
+        var refused = refusal(txn, new ArrayList<>(path));
         if (refused != null) {
             return new WriteResult.Refused(refused);
         }
@@ -252,17 +249,17 @@ final class Model {
         };
     }
 
-    private @Nullable ErrorCode refusal(TxnRequest txn, List<Boolean> path, boolean puts) {
+    private @Nullable ErrorCode refusal(TxnRequest txn, List<Boolean> path) {
         for (var op : path.remove(0) ? txn.success() : txn.failure()) {
-            if (op instanceof RequestOp.Put put && puts) {
+            if (op instanceof RequestOp.Put put) {
                 var r = put.request();
-                if ((r.ignoreValue() || r.ignoreLease()) && !now().containsKey(r.key())) {
-                    return ErrorCode.KEY_NOT_FOUND;
-                }
                 if (r.lease() != 0 && !leases.contains(r.lease())) {
                     return ErrorCode.LEASE_NOT_FOUND;
                 }
-            } else if (op instanceof RequestOp.Range range && !puts) {
+                if ((r.ignoreValue() || r.ignoreLease()) && !now().containsKey(r.key())) {
+                    return ErrorCode.KEY_NOT_FOUND;
+                }
+            } else if (op instanceof RequestOp.Range range) {
                 long at = range.request().revision();
                 if (at != 0 && at > revision()) {
                     return ErrorCode.FUTURE_REVISION;
@@ -271,7 +268,7 @@ final class Model {
                     return ErrorCode.COMPACTED;
                 }
             } else if (op instanceof RequestOp.Txn nested) {
-                var refused = refusal(nested.request(), path, puts);
+                var refused = refusal(nested.request(), path);
                 if (refused != null) {
                     return refused;
                 }

@@ -165,7 +165,10 @@ final class TxnTest {
         assertThat(refused(op(putOf("x", "1")), op(rangeOf("a", "", 4)))).isEqualTo(ErrorCode.FUTURE_REVISION);
         assertThat(refused(op(putOf("x", "1")), op(rangeOf("a", "", 2)))).isEqualTo(ErrorCode.COMPACTED);
         assertThat(refused(op(rangeOf("a", "", -1)))).isEqualTo(ErrorCode.COMPACTED);
-        assertThat(refused(op(rangeOf("a", "", 2)), op(putOf("y", "1", 9)))).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+        assertThat(refused(op(rangeOf("a", "", 2)), op(putOf("y", "1", 9)))).isEqualTo(ErrorCode.COMPACTED);
+        assertThat(refused(op(putOf("y", "1", 9)), op(rangeOf("a", "", 2)))).isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+        assertThat(refused(op(new PutRequest(bytes("x"), Bytes.EMPTY, 9, false, true, false))))
+                .isEqualTo(ErrorCode.LEASE_NOT_FOUND);
         assertThat(refused(op(putOf("x", "1")), op(txnOf(List.of(), List.of(op(keep)), List.of()))))
                 .isEqualTo(ErrorCode.KEY_NOT_FOUND);
         bench.store.publish();
