@@ -56,7 +56,7 @@ final class NotifySocket {
     private static void done(ChannelFuture future) throws IOException {
         boolean inTime = future.awaitUninterruptibly(TIMEOUT_MILLIS);
         if (!future.isSuccess()) {
-            throw new IOException(inTime ? "refused: " + future.cause() : "timed out", future.cause());
+            throw new IOException(inTime ? null : "timed out", future.cause());
         }
     }
 }

@@ -3,6 +3,7 @@ package org.kvorum.text;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 
@@ -24,7 +25,9 @@ public final class ErrorText {
         } else if (failure instanceof UnknownHostException) {
             return "unknown host: " + message;
         } else if (type.endsWith("TimeoutException")) {
-            return message == null ? "timeout" : message;
+            return message == null || type.startsWith("io.netty.") ? "timeout" : message;
+        } else if (failure instanceof NoRouteToHostException) {
+            return "no route to host";
         } else if (failure instanceof IOException io) {
             var text = FileFailure.text(io);
             // Netty's native transport begins with the system call and the number of the error.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.text;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -21,7 +22,9 @@ public final class FileFailure {
         if (failure instanceof AccessDeniedException) {
             return "permission denied";
         }
-        if (failure instanceof NoSuchFileException) {
+        // Netty gives no message for a missing Unix socket.
+        if (failure instanceof NoSuchFileException
+                || (failure instanceof FileNotFoundException && failure.getMessage() == null)) {
             return "no such file or directory";
         }
         if (failure instanceof NotDirectoryException) {

@@ -24,8 +24,6 @@ final class FirstBytes extends ByteToMessageDecoder {
     private static final String HTTP_RESPONSE =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
-    private static final String PLAIN = "tls: first record does not look like a TLS handshake";
-
     private final ServerTls tls;
     private final HandshakeEnd end;
     private final boolean plainToo;
@@ -56,7 +54,7 @@ final class FirstBytes extends ByteToMessageDecoder {
             return;
         }
         if (plain) {
-            end.failed(ctx.channel(), PLAIN);
+            end.failed(ctx.channel(), HandshakeErrors.PLAIN);
             refuse(ctx, in);
             return;
         }

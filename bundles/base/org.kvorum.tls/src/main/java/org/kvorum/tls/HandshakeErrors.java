@@ -10,6 +10,9 @@ import java.util.regex.Pattern;
 
 /** Describes failed handshakes with Go's error messages, which operators search for in the log. */
 final class HandshakeErrors {
+    static final String PLAIN = "tls: first record does not look like a TLS handshake";
+    private static final String NO_CERTIFICATE = "tls: client didn't provide a certificate";
+
     /** The alert of the other side, as reported by the JDK or BoringSSL. */
     private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
@@ -23,6 +26,16 @@ final class HandshakeErrors {
             "certificate_unknown", "bad certificate",
             "unknown_ca", "unknown certificate authority",
             "protocol_version", "protocol version not supported");
+
+    /** Parts of the messages of the JDK, BoringSSL and Netty. No message has two of them. */
+    private static final Map<String, String> MESSAGES = Map.of(
+            "Empty client certificate chain", NO_CERTIFICATE,
+            "PEER_DID_NOT_RETURN_A_CERTIFICATE", NO_CERTIFICATE,
+            "closed while SSL/TLS handshake", "EOF",
+            "Connection reset", "read: connection reset by peer",
+            "NO_COMMON_SIGNATURE_ALGORITHMS", "tls: peer doesn't support any of the certificate's signature algorithms",
+            "not an SSL/TLS record", PLAIN,
+            "handshake timed out", "net/http: TLS handshake timeout");
 
     private HandshakeErrors() {}
 
@@ -41,18 +54,13 @@ final class HandshakeErrors {
             var name = alert.group(1).toLowerCase(Locale.ROOT);
             return "remote error: tls: " + ALERTS.getOrDefault(name, name.replace('_', ' '));
         }
-        if (message.contains("Empty client certificate chain")
-                || message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
-            return "tls: client didn't provide a certificate";
-        }
-        if (last instanceof ClosedChannelException || message.contains("closed while SSL/TLS handshake")) {
+        if (last instanceof ClosedChannelException) {
             return "EOF";
         }
-        if (message.contains("Connection reset")) {
-            return "read: connection reset by peer";
-        }
-        if (message.contains("NO_COMMON_SIGNATURE_ALGORITHMS")) {
-            return "tls: peer doesn't support any of the certificate's signature algorithms";
+        for (var known : MESSAGES.entrySet()) {
+            if (message.contains(known.getKey())) {
+                return known.getValue();
+            }
         }
         var reason = BORING_SSL.matcher(message);
         if (reason.find()) {

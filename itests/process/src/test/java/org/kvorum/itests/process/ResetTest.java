@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,8 +17,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,12 +31,12 @@ import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.tls.TestCertificates;
 
-/** Resets connections of all kinds after a random number of bytes. The log output must not have Netty's own texts. */
+/** Makes connections of all kinds fail. The log output must not have Netty's own texts. */
 @Tag("full")
 class ResetTest {
     private static final int CONNECTIONS = 100;
-    private static final String NETTY =
-            ".*(exceptionCaught|\\(\\.\\.\\) failed|io\\.netty|SslHandler|StacklessClosed).*";
+    private static final String NETTY = ".*(exceptionCaught|\\(\\.\\.\\) failed|io\\.netty|SslHandler|StacklessClosed"
+            + "|SSL/TLS|timed out after|invalid version format|java\\.[\\w.]+Exception).*";
     private static final List<String> REQUESTS = List.of(
             "GET /version HTTP/1.1\r\nHost: a\r\n\r\n",
             "POST /v3/kv/range HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n{",
@@ -50,28 +54,32 @@ class ResetTest {
     private final long seed = Long.getLong("kvorum.seed", 1);
     private final Random random = new Random(seed);
     private final int[] ports = FreePorts.of(4);
+    private final String plain = "http://127.0.0.1:" + ports[0];
 
     @TempDir
     private Path directory;
 
-    @Test
-    void logsNoTextOfNetty() throws Exception {
-        var authority = TestCertificates.authority(directory, "ca");
-        var own = authority.issue("member", "127.0.0.1");
-        var plain = "http://127.0.0.1:" + ports[0];
-        var flags = List.of(
+    private List<String> flags(Path authority, Path certificate, Path key) {
+        return List.of(
                 "--name=m1",
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + plain + ",https://127.0.0.1:" + ports[1],
                 "--advertise-client-urls=" + plain,
                 "--listen-peer-urls=https://127.0.0.1:" + ports[2],
                 "--initial-advertise-peer-urls=https://127.0.0.1:" + ports[2],
-                "--cert-file=" + own.certificateFile(),
-                "--key-file=" + own.keyFile(),
-                "--peer-cert-file=" + own.certificateFile(),
-                "--peer-key-file=" + own.keyFile(),
-                "--peer-trusted-ca-file=" + authority.file(),
-                "--max-learners=2");
+                "--cert-file=" + certificate,
+                "--key-file=" + key,
+                "--peer-cert-file=" + certificate,
+                "--peer-key-file=" + key,
+                "--peer-trusted-ca-file=" + authority,
+                "--max-learners=10");
+    }
+
+    @Test
+    void logsNoTextOfNettyAfterResets() throws Exception {
+        var authority = TestCertificates.authority(directory, "ca");
+        var own = authority.issue("member", "127.0.0.1");
+        var flags = flags(authority.file(), own.certificateFile(), own.keyFile());
         var gatewayFlags = List.of("gateway", "start", "--listen-addr=127.0.0.1:" + ports[3], "--endpoints=" + plain);
         try (var member = new MemberProcess(directory, flags);
                 var gateway = new MemberProcess(Files.createDirectory(directory.resolve("gateway")), gatewayFlags);
@@ -98,6 +106,64 @@ class ResetTest {
                         .as("seed %d", seed)
                         .isEmpty();
             }
+        }
+    }
+
+    @Test
+    void logsNoTextOfNettyForWrongAddresses() throws Exception {
+        var authority = TestCertificates.authority(directory, "ca");
+        var own = authority.issue("member", "127.0.0.1");
+        var loopback = InetAddress.getLoopbackAddress();
+        // Without an accept, the first socket never responds, and the second soon drops new connections.
+        try (var silent = new ServerSocket(0, 1000, loopback);
+                var full = new ServerSocket(0, 1, loopback);
+                var other = new FaultProxy(FaultProxy.loopback(0), 0, connection -> {
+                    connection.client.getOutputStream().write("220 mail server ready\r\n".getBytes(US_ASCII));
+                    connection.start(() -> connection.client.getInputStream().readAllBytes());
+                });
+                var member =
+                        new MemberProcess(directory, flags(authority.file(), own.certificateFile(), own.keyFile()));
+                var gateway = new MemberProcess(
+                        Files.createDirectory(directory.resolve("gateway")),
+                        List.of(
+                                "gateway",
+                                "start",
+                                "--listen-addr=127.0.0.1:" + ports[3],
+                                "--endpoints=127.0.0.1:" + full.getLocalPort()))) {
+            member.setVariables(Map.of("NOTIFY_SOCKET", "@missing-" + ports[0]));
+            member.start();
+            gateway.spawn();
+            gateway.awaitLine("ready to proxy");
+            var addresses = List.of(
+                    "127.0.0.1:" + silent.getLocalPort(),
+                    "127.0.0.1:" + full.getLocalPort(),
+                    URI.create(other.url()).getAuthority());
+            for (var address : addresses) {
+                addLearner(plain, "http://" + address);
+                addLearner(plain, "https://" + address);
+            }
+            addLearner(plain, "unix://missing:1");
+            // The first byte of a handshake, and then no TLS.
+            for (int port : List.of(ports[1], ports[2])) {
+                try (var socket = new Socket(loopback, port)) {
+                    socket.getOutputStream().write("\026 is not a TLS record".getBytes(US_ASCII));
+                    socket.getInputStream().readAllBytes();
+                } catch (SocketException reset) {
+                    // The member has closed the connection.
+                }
+            }
+            gateway.await(Await.every(500), "a connection timeout", () -> {
+                new Socket(loopback, ports[3]).close();
+                return gateway.log().stream().anyMatch(line -> line.contains("deactivated an endpoint"));
+            });
+            member.awaitLine("failed to notify init daemon");
+            member.awaitLine("handshake time");
+            member.terminate();
+            gateway.terminate();
+
+            assertThat(Stream.of(member, gateway).flatMap(process -> process.log().stream()))
+                    .filteredOn(line -> line.matches(NETTY))
+                    .isEmpty();
         }
     }
 

@@ -31,6 +31,7 @@ import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.ErrorText;
 import org.kvorum.text.MemberUrl;
+import org.kvorum.transport.net.PeerErrors;
 import org.kvorum.transport.net.ResumeMessage;
 
 /**
@@ -114,7 +115,7 @@ final class SnapshotRequest {
                 writeHead(connected);
                 next();
             } else {
-                broken(ErrorText.of(done.cause()));
+                broken(PeerErrors.text(url, done.cause()));
             }
         });
     }
@@ -242,7 +243,7 @@ final class SnapshotRequest {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             UnexpectedErrors.log("closing a peer connection after an error", cause);
-            broken(ErrorText.of(cause));
+            broken(PeerErrors.text(url, cause));
         }
     }
 }

@@ -230,8 +230,7 @@ final class StreamInlet {
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
             if (part.decoderResult().isFailure()) {
-                throw new WireFormatException(
-                        "not HTTP: " + part.decoderResult().cause().getMessage());
+                throw new WireFormatException("malformed HTTP response");
             }
             if (part instanceof HttpResponse response) {
                 begin(response);
