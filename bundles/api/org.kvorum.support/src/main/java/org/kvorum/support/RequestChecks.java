@@ -34,23 +34,15 @@ public final class RequestChecks {
      * to apply it. The limit of operations is not checked, because it is a setting of each path.
      */
     public static @Nullable ErrorCode replicable(Command command) {
-        if (command instanceof PutRequest put) {
-            return put(put);
-        }
-        if (command instanceof TxnRequest txn) {
-            return txn.isTooDeep() ? ErrorCode.TOO_MANY_OPS : shape(txn, Integer.MAX_VALUE);
-        }
-        if (command instanceof DeleteRangeRequest delete) {
-            return deleteRange(delete);
-        }
-        if (command instanceof RangeRequest range) {
-            return range(range);
+        if (command instanceof TxnRequest txn && txn.isTooDeep()) {
+            return ErrorCode.TOO_MANY_OPS;
         }
         if (command instanceof AuthCommand change) {
             return change.isNameTooLong() ? ErrorCode.REQUEST_TOO_LARGE : null;
         }
         // etcd exits on an entry without a request that it knows.
-        return command instanceof OtherCommand || command instanceof LegacyRequest ? ErrorCode.UNKNOWN_METHOD : null;
+        boolean unknown = command instanceof OtherCommand || command instanceof LegacyRequest;
+        return unknown ? ErrorCode.UNKNOWN_METHOD : firstError(command, Integer.MAX_VALUE);
     }
 
     /** Checks a read. */
@@ -83,7 +75,7 @@ public final class RequestChecks {
 
     /** Checks a transaction and the transactions nested in it. */
     public @Nullable ErrorCode txn(TxnRequest request) {
-        var error = shape(request, txnOpsMax);
+        var error = firstError(request, txnOpsMax);
         if (error != null) {
             return error;
         }
@@ -96,47 +88,30 @@ public final class RequestChecks {
         return !alone && new Conflicts().exist(branch);
     }
 
-    private static @Nullable ErrorCode shape(TxnRequest request, int opsMax) {
-        int ops = Math.max(
-                request.compare().size(),
-                Math.max(request.success().size(), request.failure().size()));
-        if (ops > opsMax) {
-            return ErrorCode.TOO_MANY_OPS;
+    /** Walks the tree of requests in preorder. Each transaction takes its longest list from the operations left. */
+    private static @Nullable ErrorCode firstError(@Nullable Command request, int opsLeft) {
+        if (request instanceof PutRequest put) {
+            return put(put);
+        } else if (request instanceof RangeRequest range) {
+            return range(range);
+        } else if (request instanceof DeleteRangeRequest delete) {
+            return deleteRange(delete);
         }
-        for (var compare : request.compare()) {
-            if (compare.key().isEmpty()) {
-                return ErrorCode.EMPTY_KEY;
-            }
+        if (!(request instanceof TxnRequest txn)) {
+            // etcd returns this code for an operation without a request.
+            return request == null ? ErrorCode.KEY_NOT_FOUND : null;
         }
-        for (var op : request.success()) {
-            var error = op(op, opsMax - ops);
-            if (error != null) {
-                return error;
-            }
+        int successes = txn.success().size();
+        int failures = txn.failure().size();
+        int nestedOps = opsLeft - Math.max(txn.compare().size(), Math.max(successes, failures));
+        var error = nestedOps < 0 ? ErrorCode.TOO_MANY_OPS : null;
+        for (int i = 0; error == null && i < txn.compare().size(); i++) {
+            error = txn.compare().get(i).key().isEmpty() ? ErrorCode.EMPTY_KEY : null;
         }
-        for (var op : request.failure()) {
-            var error = op(op, opsMax - ops);
-            if (error != null) {
-                return error;
-            }
+        for (int i = 0; error == null && i < successes + failures; i++) {
+            var op = i < successes ? txn.success().get(i) : txn.failure().get(i - successes);
+            error = firstError(op.request(), nestedOps);
         }
-        return null;
-    }
-
-    private static @Nullable ErrorCode op(RequestOp op, int opsMax) {
-        if (op instanceof RequestOp.Range range) {
-            return range(range.request());
-        }
-        if (op instanceof RequestOp.Put put) {
-            return put(put.request());
-        }
-        if (op instanceof RequestOp.DeleteRange delete) {
-            return deleteRange(delete.request());
-        }
-        if (op instanceof RequestOp.Txn txn) {
-            return shape(txn.request(), opsMax);
-        }
-        // etcd returns this code for an operation without a request
-        return ErrorCode.KEY_NOT_FOUND;
+        return error;
     }
 }

@@ -5,6 +5,7 @@ import static org.kvorum.bytes.wire.WireReader.BYTES;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
@@ -13,6 +14,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /** One operation of a transaction ({@code etcdserverpb.RequestOp}). */
 @ProviderType
 public sealed interface RequestOp {
+    /** Returns the request of this operation, or {@code null} if no variant is set. */
+    @Nullable
+    Command request();
+
     /** A read. */
     record Range(RangeRequest request) implements RequestOp {}
 
@@ -26,7 +31,12 @@ public sealed interface RequestOp {
     record Txn(TxnRequest request) implements RequestOp {}
 
     /** An operation with no variant set, which etcd rejects. */
-    record Unset() implements RequestOp {}
+    record Unset() implements RequestOp {
+        @Override
+        public @Nullable Command request() {
+            return null;
+        }
+    }
 
     /**
      * Reads the message.
