@@ -139,7 +139,7 @@ public final class Setting<T> {
             CLUSTERING,
             "initial-advertise-peer-urls",
             "http://localhost:2380",
-            "This member's peer URLs to advertise to the rest of the cluster.");
+            "URLs at which other members reach this member.");
     public static final Setting<String> INITIAL_CLUSTER = text(
             CLUSTERING,
             "initial-cluster",
@@ -157,10 +157,7 @@ public final class Setting<T> {
             "etcd-cluster",
             "Token that distinguishes clusters with the same URLs at bootstrap.");
     public static final Setting<List<String>> ADVERTISE_CLIENT_URLS = urls(
-            CLUSTERING,
-            "advertise-client-urls",
-            "http://localhost:2379",
-            "This member's client URLs to advertise to clients.");
+            CLUSTERING, "advertise-client-urls", "http://localhost:2379", "URLs at which clients reach this member.");
     public static final Setting<List<String>> DISCOVERY_ENDPOINTS = list(
                     CLUSTERING, "discovery-endpoints", "", "Endpoints of the discovery service.")
             .yaml(DISCOVERY + "endpoints");

@@ -15,7 +15,7 @@ import org.kvorum.client.spi.LockQueue;
 
 /**
  * {@code v3electionpb.Election}: the oldest key below the name is the leader, and its value is what the leader
- * proclaims.
+ * proclaims, as in etcd's design.
  */
 public final class ElectionService extends QueueService {
     /** Creates the service. */

@@ -15,7 +15,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.spi.Contender;
 
-/** {@code v3lockpb.Lock}: the oldest key below the name holds the lock. */
+/** {@code v3lockpb.Lock}: the oldest key below the name holds the lock, as in etcd's design. */
 public final class LockService extends QueueService {
     /** Creates the service. */
     public LockService(KvorumMember member, Environment environment) {

@@ -42,7 +42,7 @@ import org.kvorum.text.Json;
 /**
  * Stores the membership in the buckets for members, removed members and the cluster, and a summary of it in the
  * metadata, from which etcd reads how to open the database. Readers use an immutable copy in memory, which is replaced
- * with every change.
+ * with every change. Changes are validated with etcd's rules.
  */
 final class BackendMembership implements Membership {
     private static final Bytes CLUSTER_VERSION = Bytes.utf8("clusterVersion");

@@ -9,11 +9,9 @@ import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
 record LeaseSeries(CounterSeries renewals, HistogramSeries ttls) {
     static LeaseSeries of(Metrics metrics) {
         return new LeaseSeries(
-                metrics.counter(
-                                "etcd_debugging_lease_renewed_total",
-                                "The number of renewed leases seen by the leader.")
+                metrics.counter("etcd_debugging_lease_renewed_total", "Lease renewals at the leader.")
                         .with(),
-                metrics.histogram("etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.", 1, 2, 24)
+                metrics.histogram("etcd_debugging_lease_ttl_total", "TTLs of granted leases, in seconds.", 1, 2, 24)
                         .with());
     }
 }

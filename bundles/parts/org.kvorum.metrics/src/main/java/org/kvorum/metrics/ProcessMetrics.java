@@ -45,8 +45,8 @@ final class ProcessMetrics {
         if (!shown.compareAndSet(false, true)) {
             return;
         }
-        gauge("os_fd_limit", "The file descriptor limit.", this::fdLimit);
-        gauge("os_fd_used", "The number of used file descriptors.", this::fdUsed);
+        gauge("os_fd_limit", "File descriptors that the process may open.", this::fdLimit);
+        gauge("os_fd_used", "File descriptors that the process has open.", this::fdUsed);
         gauge("process_max_fds", "Maximum number of open file descriptors.", this::fdLimit);
         gauge("process_open_fds", "Number of open file descriptors.", this::fdUsed);
         counter(

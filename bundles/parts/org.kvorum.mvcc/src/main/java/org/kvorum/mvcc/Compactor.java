@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * ({@link CompactionPace}), but only for the configured interval while the next compaction waits.
  *
  * <p>The apply loop compacts the index itself, but only up to {@link #indexFloor()}: until then the index is needed to
- * determine which records to keep.
+ * determine which records to keep. The deletion in batches, and the hash that it computes, follow etcd's design.
  */
 final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);

@@ -34,50 +34,46 @@ final class StoreSeries {
     StoreSeries(Metrics metrics, Ticker ticker, InstantSource clock) {
         this.ticker = ticker;
         this.clock = clock;
-        ranges = counter(metrics, "etcd_mvcc_range_total", "Total number of ranges seen by this member.");
-        puts = counter(metrics, "etcd_mvcc_put_total", "Total number of puts seen by this member.");
-        deletes = counter(metrics, "etcd_mvcc_delete_total", "Total number of deletes seen by this member.");
-        txns = counter(metrics, "etcd_mvcc_txn_total", "Total number of txns seen by this member.");
+        ranges = counter(metrics, "etcd_mvcc_range_total", "Range operations on the store.");
+        puts = counter(metrics, "etcd_mvcc_put_total", "Put operations on the store.");
+        deletes = counter(metrics, "etcd_mvcc_delete_total", "Delete operations on the store.");
+        txns = counter(metrics, "etcd_mvcc_txn_total", "Transactions on the store.");
         metrics.gauge(
                 "etcd_debugging_mvcc_total_put_size_in_bytes",
-                "The total size of put kv pairs seen by this member.",
+                "Bytes of all keys and values that were put.",
                 List.of(),
                 putBytes::sum);
         hash = histogram(
-                metrics,
-                "etcd_mvcc_hash_duration_seconds",
-                "The latency distribution of storage hash operation.",
-                0.01,
-                15);
+                metrics, "etcd_mvcc_hash_duration_seconds", "Time to compute the hash of the database.", 0.01, 15);
         hashByRevision = histogram(
                 metrics,
                 "etcd_mvcc_hash_rev_duration_seconds",
-                "The latency distribution of storage hash by revision operation.",
+                "Time to compute the hash of the keys at a revision.",
                 0.01,
                 15);
-        compactedRecords =
-                counter(metrics, "etcd_debugging_mvcc_db_compaction_keys_total", "Total number of db keys compacted.");
+        compactedRecords = counter(
+                metrics, "etcd_debugging_mvcc_db_compaction_keys_total", "Records that compactions have deleted.");
         metrics.gauge(
                 "etcd_debugging_mvcc_db_compaction_last",
-                "The unix time of the last db compaction. Resets to 0 on start.",
+                "End of the last compaction in Unix time; 0 if none since startup.",
                 List.of(),
                 lastCompaction::get);
         compactionPause = histogram(
                 metrics,
                 "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-                "Bucketed histogram of db compaction pause duration.",
+                "Duration of one batch of a compaction.",
                 1,
                 13);
         compaction = histogram(
                 metrics,
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-                "Bucketed histogram of db compaction total duration.",
+                "Duration of a whole compaction of the database.",
                 100,
                 14);
         indexCompactionPause = histogram(
                 metrics,
                 "etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds",
-                "Bucketed histogram of index compaction pause duration.",
+                "Duration of one batch of an index compaction.",
                 0.5,
                 14);
     }

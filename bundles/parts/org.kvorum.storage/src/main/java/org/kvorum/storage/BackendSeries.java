@@ -31,26 +31,22 @@ final class BackendSeries {
         // The backend does not write snapshots itself; the metric stays empty.
         var unusedSnapshot = metrics.histogram(
                         "etcd_disk_backend_snapshot_duration_seconds",
-                        "The latency distribution of backend snapshots.",
+                        "Duration of a snapshot of the database.",
                         0.01,
                         2,
                         17)
                 .with();
         defragment = metrics.histogram(
-                        "etcd_disk_backend_defrag_duration_seconds",
-                        "The latency distribution of backend defragmentation.",
-                        0.1,
-                        2,
-                        13)
+                        "etcd_disk_backend_defrag_duration_seconds", "Duration of a defragmentation.", 0.1, 2, 13)
                 .with();
         metrics.gauge(
                 "etcd_disk_defrag_inflight",
-                "Whether or not defrag is active on the member. 1 means active, 0 means not.",
+                "1 during a defragmentation, else 0.",
                 List.of(),
                 () -> defragmenting.get() > 0 ? 1 : 0);
         metrics.gauge(
                 "etcd_mvcc_db_open_read_transactions",
-                "The number of currently open read transactions",
+                "Open read transactions of the database.",
                 List.of(),
                 views::sum);
     }

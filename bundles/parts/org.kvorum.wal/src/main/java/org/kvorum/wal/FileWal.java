@@ -25,7 +25,7 @@ import org.kvorum.raft.Snapshot;
 /**
  * An open log for appending.
  *
- * <p>The format of the segments and their records is that of etcd's WAL.
+ * <p>The format of the segments and their records is that of etcd's WAL, as is the way to cut, lock and release them.
  */
 final class FileWal implements Wal {
     /** A batch is written in parts of about this size, so that a large one needs no second copy in memory. */

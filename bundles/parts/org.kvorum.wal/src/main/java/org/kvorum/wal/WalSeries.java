@@ -20,20 +20,15 @@ final class WalSeries {
 
     WalSeries(Metrics metrics, Ticker ticker) {
         this.ticker = ticker;
-        metrics.gauge(
-                "etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.", List.of(), bytes::sum);
+        metrics.gauge("etcd_disk_wal_write_bytes_total", "Bytes appended to the WAL.", List.of(), bytes::sum);
         write = histogram(
-                metrics, "etcd_disk_wal_write_duration_seconds", "The latency distributions of write called by WAL.");
+                metrics, "etcd_disk_wal_write_duration_seconds", "Duration of a write to the WAL, without fsync.");
         snapshotEncoding = histogram(
-                metrics,
-                "etcd_debugging_snap_save_marshalling_duration_seconds",
-                "The marshalling cost distributions of save called by snapshot.");
-        snapshotSync = histogram(
-                metrics, "etcd_snap_fsync_duration_seconds", "The latency distributions of fsync called by snap.");
-        snapshotSave = histogram(
-                metrics,
-                "etcd_debugging_snap_save_total_duration_seconds",
-                "The total latency distributions of save called by snapshot.");
+                metrics, "etcd_debugging_snap_save_marshalling_duration_seconds", "Time to encode a snapshot file.");
+        snapshotSync =
+                histogram(metrics, "etcd_snap_fsync_duration_seconds", "Duration of the fsync of a snapshot file.");
+        snapshotSave =
+                histogram(metrics, "etcd_debugging_snap_save_total_duration_seconds", "Time to save a snapshot file.");
     }
 
     static WalSeries none() {

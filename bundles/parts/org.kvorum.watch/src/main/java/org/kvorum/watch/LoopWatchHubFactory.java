@@ -24,7 +24,7 @@ public final class LoopWatchHubFactory implements WatchHubFactory {
 
     /** Creates a factory whose hubs count the events they send. */
     public LoopWatchHubFactory(Metrics metrics) {
-        events = metrics.counter("etcd_debugging_mvcc_events_total", "Total number of events sent by this member.")
+        events = metrics.counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.")
                 .with();
     }
 

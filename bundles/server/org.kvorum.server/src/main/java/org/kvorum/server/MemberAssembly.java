@@ -282,8 +282,8 @@ final class MemberAssembly {
     }
 
     private LeaseExpiry newLeaseExpiry() {
-        var expired = runtime.metrics()
-                .counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
+        var expired =
+                runtime.metrics().counter("etcd_debugging_server_lease_expired_total", "Leases that have expired.");
         return new LeaseExpiry(
                 runtime.loops().apply(),
                 runtime.ticker(),
@@ -427,7 +427,9 @@ final class MemberAssembly {
                 state.machine.lessor(),
                 leases,
                 runtime.metrics()
-                        .counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen."));
+                        .counter(
+                                "etcd_server_leader_changes_seen_total",
+                                "Changes of the leader, as seen by this member."));
     }
 
     /**

@@ -20,50 +20,45 @@ final class MemberMetrics {
         this.metrics = member.diagnostics().metrics();
         metrics.gauge(
                 "etcd_server_has_leader",
-                "Whether or not a leader exists. 1 is existence, 0 is not.",
+                "1 if this member knows a leader, else 0.",
                 NO_LABELS,
                 () -> member.leader() == 0 ? 0 : 1);
         metrics.gauge(
                 "etcd_server_is_leader",
-                "Whether or not this member is a leader. 1 if is, 0 otherwise.",
+                "1 if this member is the leader, else 0.",
                 NO_LABELS,
                 () -> member.isLeader() ? 1 : 0);
         metrics.gauge(
                 "etcd_server_id",
-                "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
+                "Always 1; the label has the member ID in hexadecimal.",
                 List.of("server_id", Long.toHexString(member.memberId())),
                 () -> 1);
         showConstants();
         showUnused();
         showFeatures(options);
         metrics.gauge(
-                "etcd_server_proposals_committed_total",
-                "The total number of consensus proposals committed.",
-                NO_LABELS,
-                () -> member.status().committedIndex());
-        metrics.gauge(
-                "etcd_server_proposals_applied_total",
-                "The total number of consensus proposals applied.",
-                NO_LABELS,
-                () -> member.status().appliedIndex());
+                "etcd_server_proposals_committed_total", "The committed Raft index.", NO_LABELS, () -> member.status()
+                        .committedIndex());
+        metrics.gauge("etcd_server_proposals_applied_total", "The applied Raft index.", NO_LABELS, () -> member.status()
+                .appliedIndex());
         metrics.gauge(
                 "etcd_server_proposals_pending",
-                "The current number of pending proposals to commit.",
+                "Proposals of this member that wait for their result.",
                 NO_LABELS,
                 pendingProposals::getAsInt);
         metrics.gauge(
                 "etcd_server_quota_backend_bytes",
-                "Current backend storage quota size in bytes.",
+                "The quota of the database, in bytes.",
                 NO_LABELS,
                 () -> member.status().quotaBytes());
         metrics.gauge(
                 "etcd_mvcc_db_total_size_in_bytes",
-                "Total size of the underlying database physically allocated in bytes.",
+                "Size of the database, including free space.",
                 NO_LABELS,
                 () -> backend.sizeBytes());
         metrics.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
-                "Total size of the underlying database logically in use in bytes.",
+                "Size of the database, without free space.",
                 NO_LABELS,
                 () -> backend.sizeInUseBytes());
         metrics.gauge(
@@ -72,37 +67,38 @@ final class MemberMetrics {
                 NO_LABELS,
                 // Any bundle may read the metrics.
                 () -> Uninterruptible.call(backend::diskBytes));
-        metrics.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", NO_LABELS, () -> member.keys()
+        metrics.gauge("etcd_debugging_mvcc_keys_total", "Keys in the key-value store.", NO_LABELS, () -> member.keys()
                 .count());
         metrics.gauge(
-                "etcd_debugging_mvcc_current_revision", "The current revision of store.", NO_LABELS, () -> member.keys()
-                        .revision());
+                "etcd_debugging_mvcc_current_revision",
+                "The newest revision of the key-value store.",
+                NO_LABELS,
+                () -> member.keys().revision());
         metrics.gauge(
                 "etcd_debugging_mvcc_compact_revision",
-                "The revision of the last compaction in store.",
+                "The revision up to which the history is compacted.",
                 NO_LABELS,
                 () -> member.keys().compactRevision());
-        metrics.gauge(
-                "etcd_debugging_mvcc_watch_stream_total",
-                "Total number of watch streams.",
-                NO_LABELS,
-                () -> member.keys().watches().counts().streams());
-        metrics.gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.", NO_LABELS, () -> member.keys()
+        metrics.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", NO_LABELS, () -> member.keys()
+                .watches()
+                .counts()
+                .streams());
+        metrics.gauge("etcd_debugging_mvcc_watcher_total", "Watchers on all streams.", NO_LABELS, () -> member.keys()
                 .watches()
                 .counts()
                 .watchers());
         metrics.gauge(
                 "etcd_debugging_mvcc_slow_watcher_total",
-                "Total number of unsynced slow watchers.",
+                "Watchers that lag behind the current revision.",
                 NO_LABELS,
                 () -> member.keys().watches().counts().slowWatchers());
         metrics.gauge(
                 "etcd_debugging_mvcc_pending_events_total",
-                "Total number of pending events to be sent.",
+                "Events that wait to be sent to watchers.",
                 NO_LABELS,
                 () -> member.keys().watches().counts().pendingEvents());
         metrics.gauge(
-                "etcd_debugging_auth_revision", "The current revision of auth store.", NO_LABELS, () -> member.users()
+                "etcd_debugging_auth_revision", "The revision of users and roles.", NO_LABELS, () -> member.users()
                         .auth()
                         .revision());
     }
@@ -110,18 +106,15 @@ final class MemberMetrics {
     private void showConstants() {
         metrics.gauge(
                 "etcd_server_go_version",
-                "Which Go version server is running with. 1 for 'server_go_version' label with current version.",
+                "Always 1; the label names the runtime.",
                 List.of("server_go_version", "java" + Runtime.version()),
                 () -> 1);
     }
 
     /** Publishes the features of {@code --feature-gates}. */
     private void showFeatures(ServerSettings options) {
-        var features = metrics.gauge(
-                "etcd_server_feature_enabled",
-                "Whether or not a feature is enabled. 1 is enabled, 0 is not.",
-                "name",
-                "stage");
+        var features =
+                metrics.gauge("etcd_server_feature_enabled", "1 if the feature gate is on, else 0.", "name", "stage");
         for (var gate : FeatureGate.values()) {
             features.set(options.enabled(gate) ? 1 : 0, gate.key(), gate.stage().name());
         }
@@ -129,36 +122,26 @@ final class MemberMetrics {
 
     /** Publishes metrics that dashboards expect but that never change here, for example those of etcd's gRPC proxy. */
     private void showUnused() {
-        var unusedSync = metrics.histogram(
-                        "etcd_snap_db_fsync_duration_seconds",
-                        "The latency distributions of fsyncing .snap.db file",
-                        0.001,
-                        2,
-                        14)
+        var unusedSync = metrics.histogram("etcd_snap_db_fsync_duration_seconds", "Never observed.", 0.001, 2, 14)
                 .with();
-        var unusedSave = metrics.histogram(
-                        "etcd_snap_db_save_total_duration_seconds",
-                        "The total latency distributions of v3 snapshot save",
-                        0.1,
-                        2,
-                        10)
+        var unusedSave = metrics.histogram("etcd_snap_db_save_total_duration_seconds", "Never observed.", 0.1, 2, 10)
                 .with();
-        zeroLevel("etcd_grpc_proxy_cache_hits_total", "Total number of cache hits");
-        zeroLevel("etcd_grpc_proxy_cache_keys_total", "Total number of keys/ranges cached");
-        zeroLevel("etcd_grpc_proxy_cache_misses_total", "Total number of cache misses");
-        zero("etcd_grpc_proxy_events_coalescing_total", "Total number of events coalescing");
-        zeroLevel("etcd_grpc_proxy_watchers_coalescing_total", "Total number of current watchers coalescing");
-        zero("etcd_debugging_store_expires_total", "Total number of expired keys.");
-        zero("etcd_debugging_store_watch_requests_total", "Total number of incoming watch requests (new or resumed).");
-        zeroLevel("etcd_debugging_store_watchers", "Count of currently active watchers.");
+        zeroLevel("etcd_grpc_proxy_cache_hits_total");
+        zeroLevel("etcd_grpc_proxy_cache_keys_total");
+        zeroLevel("etcd_grpc_proxy_cache_misses_total");
+        zero("etcd_grpc_proxy_events_coalescing_total");
+        zeroLevel("etcd_grpc_proxy_watchers_coalescing_total");
+        zero("etcd_debugging_store_expires_total");
+        zero("etcd_debugging_store_watch_requests_total");
+        zeroLevel("etcd_debugging_store_watchers");
     }
 
-    private void zero(String name, String help) {
-        var unused = metrics.counter(name, help);
+    private void zero(String name) {
+        var unused = metrics.counter(name, "Always 0.");
     }
 
-    private void zeroLevel(String name, String help) {
-        var unused = metrics.gauge(name, help);
+    private void zeroLevel(String name) {
+        var unused = metrics.gauge(name, "Always 0.");
     }
 
     /** Removes the metrics that are read from the member, before it closes its store. */

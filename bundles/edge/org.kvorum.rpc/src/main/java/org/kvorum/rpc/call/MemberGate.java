@@ -101,7 +101,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
         this.electionTimeout = electionTimeout;
         this.requests = metrics.counter(
                 "etcd_server_client_requests_total",
-                "The total number of client requests per client version.",
+                "Client requests, by type and API version.",
                 "client_api_version",
                 "type");
         this.streamFailures = metrics.counter(

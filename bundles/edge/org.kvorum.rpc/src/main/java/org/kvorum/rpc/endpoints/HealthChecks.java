@@ -26,15 +26,12 @@ final class HealthChecks {
 
     HealthChecks(KvorumMember member, Metrics metrics) {
         this.member = member;
-        successes = metrics.counter("etcd_server_health_success", "The total number of successful health checks.");
-        failures = metrics.counter("etcd_server_health_failures", "The total number of failed health checks.");
-        states = metrics.gauge("etcd_server_healthcheck", "The result of each kind of healthcheck.", "name", "type");
+        successes = metrics.counter("etcd_server_health_success", "Requests to /health that succeeded.");
+        failures = metrics.counter("etcd_server_health_failures", "Requests to /health that failed.");
+        states = metrics.gauge(
+                "etcd_server_healthcheck", "1 if the health check last succeeded, else 0.", "name", "type");
         outcomes = metrics.counter(
-                "etcd_server_healthchecks_total",
-                "The total number of each kind of healthcheck.",
-                "name",
-                "status",
-                "type");
+                "etcd_server_healthchecks_total", "Runs of a health check, by result.", "name", "status", "type");
     }
 
     /** Serves {@code /health} with the first problem. */

@@ -36,7 +36,7 @@ final class Pages {
         this.metrics = metrics;
         metrics.gauge(
                 "etcd_server_version",
-                "Which version is running. 1 for 'server_version' label with current version.",
+                "Always 1; the label has the etcd version of this member.",
                 List.of("server_version", KvorumMember.ETCD_VERSION),
                 () -> 1);
         metrics.gauge(
@@ -46,7 +46,7 @@ final class Pages {
                 () -> 1);
         metrics.gauge(
                 "etcd_server_is_learner",
-                "Whether or not this member is a learner. 1 if is, 0 otherwise.",
+                "1 if this member is a learner, else 0.",
                 List.of(),
                 () -> member.status().learner() ? 1 : 0);
         metrics.gauge(
@@ -112,7 +112,7 @@ final class Pages {
         int patch = clusterVersion.lastIndexOf('.');
         metrics.gauge(
                 "etcd_cluster_version",
-                "Which version is running. 1 for 'cluster_version' label with current cluster version",
+                "1 for the label with the current cluster version.",
                 List.of("cluster_version", clusterVersion.substring(0, Math.max(patch, 0))),
                 () -> 1);
         shownVersion = clusterVersion;

@@ -18,22 +18,15 @@ public final class WatchTimes {
 
     public WatchTimes(Metrics metrics, Ticker ticker) {
         this.ticker = ticker;
-        this.events = series(
-                metrics,
-                "watch_stream_duration_seconds",
-                "The total duration in seconds of running through the send loop watch stream response all events.");
+        this.events =
+                series(metrics, "watch_stream_duration_seconds", "Time to send a batch of events on a watch stream.");
         this.event = series(
                 metrics,
                 "watch_stream_duration_per_event_seconds",
-                "The average duration in seconds of running through the send loop watch stream response, per event.");
+                "Time to send a batch of events, divided by their number.");
         this.control = series(
-                metrics,
-                "control_stream_duration_seconds",
-                "The total duration in seconds of running through the send loop control stream response.");
-        this.progress = series(
-                metrics,
-                "progress_duration_seconds",
-                "The total duration in seconds of running through the progress loop control stream response.");
+                metrics, "control_stream_duration_seconds", "Time to send responses to create and cancel requests.");
+        this.progress = series(metrics, "progress_duration_seconds", "Time to send progress notifications.");
     }
 
     private static HistogramSeries series(Metrics metrics, String name, String help) {

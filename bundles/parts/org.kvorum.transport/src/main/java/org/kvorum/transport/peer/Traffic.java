@@ -25,27 +25,18 @@ public final class Traffic {
     /** Creates the metrics, or uses the existing ones. */
     public Traffic(Metrics metrics, long localId) {
         local = Long.toHexString(localId);
-        active = metrics.gauge(
-                "etcd_network_active_peers", "The current number of active peer connections.", "Local", "Remote");
+        active = metrics.gauge("etcd_network_active_peers", "1 for each peer that is connected.", "Local", "Remote");
         disconnected = metrics.counter(
-                "etcd_network_disconnected_peers_total", "The total number of disconnected peers.", "Local", "Remote");
-        sentBytes =
-                metrics.counter("etcd_network_peer_sent_bytes_total", "The total number of bytes sent to peers.", "To");
-        receivedBytes = metrics.counter(
-                "etcd_network_peer_received_bytes_total", "The total number of bytes received from peers.", "From");
-        sentFailures = metrics.counter(
-                "etcd_network_peer_sent_failures_total", "The total number of send failures from peers.", "To");
+                "etcd_network_disconnected_peers_total", "Lost connections to a peer.", "Local", "Remote");
+        sentBytes = metrics.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To");
+        receivedBytes =
+                metrics.counter("etcd_network_peer_received_bytes_total", "Bytes received from a peer.", "From");
+        sentFailures =
+                metrics.counter("etcd_network_peer_sent_failures_total", "Failures to send a message to a peer.", "To");
         receivedFailures = metrics.counter(
-                "etcd_network_peer_received_failures_total",
-                "The total number of receive failures from peers.",
-                "From");
+                "etcd_network_peer_received_failures_total", "Failures to receive a message from a peer.", "From");
         roundTrip = metrics.histogram(
-                "etcd_network_peer_round_trip_time_seconds",
-                "Round-Trip-Time histogram between peers",
-                0.0001,
-                2,
-                16,
-                "To");
+                "etcd_network_peer_round_trip_time_seconds", "Round-trip time to a peer.", 0.0001, 2, 16, "To");
         recentRoundTrip = metrics.gauge(
                 "kvorum_network_peer_recent_round_trip_seconds",
                 "The shortest round-trip time of the last three probes of a peer; NaN unless all have succeeded.",
@@ -56,13 +47,12 @@ public final class Traffic {
                 "To");
         sent = new SnapshotTraffic(
                 metrics.gauge(
-                        "etcd_network_snapshot_send_inflights_total", "Total number of inflight snapshot sends", "To"),
-                metrics.counter(
-                        "etcd_network_snapshot_send_success", "Total number of successful snapshot sends", "To"),
-                metrics.counter("etcd_network_snapshot_send_failures", "Total number of snapshot send failures", "To"),
+                        "etcd_network_snapshot_send_inflights_total", "Snapshots that are being sent to a peer.", "To"),
+                metrics.counter("etcd_network_snapshot_send_success", "Snapshots sent to a peer.", "To"),
+                metrics.counter("etcd_network_snapshot_send_failures", "Failures to send a snapshot to a peer.", "To"),
                 metrics.histogram(
                         "etcd_network_snapshot_send_total_duration_seconds",
-                        "Total latency distributions of v3 snapshot sends",
+                        "Time to send a snapshot to a peer.",
                         0.1,
                         2,
                         10,
@@ -70,17 +60,16 @@ public final class Traffic {
         received = new SnapshotTraffic(
                 metrics.gauge(
                         "etcd_network_snapshot_receive_inflights_total",
-                        "Total number of inflight snapshot receives",
+                        "Snapshots that are being received from a peer.",
                         "From"),
+                metrics.counter("etcd_network_snapshot_receive_success", "Snapshots received from a peer.", "From"),
                 metrics.counter(
-                        "etcd_network_snapshot_receive_success",
-                        "Total number of successful snapshot receives",
+                        "etcd_network_snapshot_receive_failures",
+                        "Failures to receive a snapshot from a peer.",
                         "From"),
-                metrics.counter(
-                        "etcd_network_snapshot_receive_failures", "Total number of snapshot receive failures", "From"),
                 metrics.histogram(
                         "etcd_network_snapshot_receive_total_duration_seconds",
-                        "Total latency distributions of v3 snapshot receives",
+                        "Time to receive a snapshot from a peer.",
                         0.1,
                         2,
                         10,

@@ -7,7 +7,7 @@ import org.kvorum.command.Envelope;
 
 /**
  * Applies commands to the state. Each guard is an executor that wraps the next one, in this order: corrupt alarm, space
- * alarm, permissions, quota, execution. Called on the apply loop; deterministic.
+ * alarm, permissions, quota, execution. This is the design of etcd's appliers. Called on the apply loop; deterministic.
  */
 @FunctionalInterface
 public interface CommandExecutor {

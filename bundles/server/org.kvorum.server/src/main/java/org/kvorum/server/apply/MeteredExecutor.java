@@ -31,16 +31,16 @@ public final class MeteredExecutor implements CommandExecutor {
         this.times = times;
         this.durations = metrics.histogram(
                 "etcd_server_apply_duration_seconds",
-                "The latency distributions of v2 apply called by backend.",
+                "Time to apply a log entry.",
                 0.0001,
                 2,
                 20,
                 "version",
                 "op",
                 "success");
-        this.grants = metrics.counter("etcd_debugging_lease_granted_total", "The total number of granted leases.")
+        this.grants = metrics.counter("etcd_debugging_lease_granted_total", "Leases granted.")
                 .with();
-        this.revokes = metrics.counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.")
+        this.revokes = metrics.counter("etcd_debugging_lease_revoked_total", "Leases revoked.")
                 .with();
     }
 

@@ -12,7 +12,7 @@ import org.kvorum.command.TxnRequest;
 import org.kvorum.server.settings.HeapUse;
 
 /**
- * The limits for the size of the data, on disk and in memory.
+ * The limits for the size of the data, on disk and in memory. The cost of a request is that of etcd's backend quota.
  *
  * @param backend the backend whose size is limited
  * @param bytesMax returns the current limit in bytes; negative for no limit

@@ -46,22 +46,15 @@ public final class RequestTimes {
         this.warning = warning;
         this.durations = metrics.histogram(
                 "etcd_server_request_duration_seconds",
-                "Response latency distribution in seconds for each type.",
+                "Duration of a request, by type.",
                 0.001,
                 2,
                 14,
                 "success",
                 "type");
         this.ranges = metrics.histogram(
-                "etcd_server_range_duration_seconds",
-                "The latency distributions of txn.Range",
-                0.0001,
-                2,
-                20,
-                "success");
-        this.slow = metrics.counter(
-                        "etcd_server_slow_apply_total",
-                        "The total number of slow apply requests (likely overloaded from slow disk).")
+                "etcd_server_range_duration_seconds", "Time to read a range from the store.", 0.0001, 2, 20, "success");
+        this.slow = metrics.counter("etcd_server_slow_apply_total", "Requests that exceeded --warning-apply-duration.")
                 .with();
     }
 

@@ -47,7 +47,8 @@ public final class Peers {
         this.memberId = memberId;
         this.membership = membership;
         this.leader = leader;
-        this.known = metrics.gauge("etcd_network_known_peers", "The current number of known peers.", "Local", "Remote");
+        this.known = metrics.gauge(
+                "etcd_network_known_peers", "1 for each member that this member knows.", "Local", "Remote");
     }
 
     /** Sets the transport, which can only be opened when the code that serves its requests exists. */

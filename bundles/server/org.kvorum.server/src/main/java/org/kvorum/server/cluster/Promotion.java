@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Promotes learners to voters after they have caught up. Only the leader knows their progress: other members forward
- * the request to it, and retry until the request times out. Thread-safe.
+ * Promotes learners to voters after they have caught up, by etcd's rule. Only the leader knows their progress: other
+ * members forward the request to it, and retry until the request times out. Thread-safe.
  */
 public final class Promotion {
     private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
@@ -83,11 +83,10 @@ public final class Promotion {
         this.loop = loop;
         this.ticker = ticker;
         this.requestTimeout = requestTimeout;
-        this.successes = metrics.counter(
-                        "etcd_server_learner_promote_successes", "The total number of successful learner promotions.")
+        this.successes = metrics.counter("etcd_server_learner_promote_successes", "Learners promoted to voters.")
                 .with();
         this.failures = metrics.counter(
-                "etcd_server_learner_promote_failures", "The total number of failed learner promotions.", "Reason");
+                "etcd_server_learner_promote_failures", "Promotions of a learner that failed, by reason.", "Reason");
     }
 
     /**

@@ -72,8 +72,7 @@ public final class Proposals<T> {
         this.loop = loop;
         this.timeoutNanos = timeout.toNanos();
         this.timeoutReason = timeoutReason;
-        this.failures = metrics.counter(
-                        "etcd_server_proposals_failed_total", "The total number of failed proposals seen.")
+        this.failures = metrics.counter("etcd_server_proposals_failed_total", "Proposals of this member that failed.")
                 .with();
         this.repeated = metrics.counter(
                         "kvorum_proposals_repeated_total", "Proposals that were made again after an election.")

@@ -106,12 +106,11 @@ public final class ReadIndexes {
         this.appliedIndex = appliedIndex;
         this.revokesAppliedUpTo = revokesAppliedUpTo;
         this.timeoutNanos = timeout.toNanos();
-        this.failed = metrics.counter(
-                        "etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.")
+        this.failed = metrics.counter("etcd_server_read_indexes_failed_total", "ReadIndex requests that failed.")
                 .with();
         this.slow = metrics.counter(
                         "etcd_server_slow_read_indexes_total",
-                        "The total number of pending read indexes not in sync with leader's or timed out read index requests.")
+                        "ReadIndex requests that timed out, and responses that came too late.")
                 .with();
     }
 

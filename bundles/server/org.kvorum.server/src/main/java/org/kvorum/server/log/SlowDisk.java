@@ -39,15 +39,10 @@ public final class SlowDisk {
         this.heartbeat = heartbeat;
         this.writes = new LatencyMeter(ticker);
         this.syncSeconds = metrics.histogram(
-                        "etcd_disk_wal_fsync_duration_seconds",
-                        "The latency distributions of fsync called by WAL.",
-                        0.001,
-                        2,
-                        14)
+                        "etcd_disk_wal_fsync_duration_seconds", "Duration of an fsync of the WAL.", 0.001, 2, 14)
                 .with();
         this.lateHeartbeats = metrics.counter(
-                        "etcd_server_heartbeat_send_failures_total",
-                        "The total number of leader heartbeat send failures.")
+                        "etcd_server_heartbeat_send_failures_total", "Heartbeats that the leader sent late.")
                 .with();
         metrics.gauge(
                 "kvorum_disk_wal_recent_fsync_seconds",

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only one of its cluster ({@code --force-new-cluster}), after the others are lost. It discards
- * uncommitted entries, and appends committed entries that remove all other members.
+ * Makes a member the only one of its cluster ({@code --force-new-cluster}), after the others are lost. Like etcd, it
+ * discards uncommitted entries, and appends committed entries that remove all other members.
  */
 final class ForcedCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);

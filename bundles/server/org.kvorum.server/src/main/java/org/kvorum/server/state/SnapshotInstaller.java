@@ -49,7 +49,8 @@ public final class SnapshotInstaller {
         this.loops = loops;
         this.failure = failure;
         this.inProgress = metrics.gauge(
-                "etcd_server_snapshot_apply_in_progress_total", "1 if the server is applying a snapshot, 0 if not.");
+                "etcd_server_snapshot_apply_in_progress_total",
+                "1 while a snapshot from the leader is installed, else 0.");
     }
 
     /**

@@ -53,9 +53,10 @@ final class RangeCache {
 
     RangeCache(Ticker ticker, Metrics metrics) {
         this.ticker = ticker;
-        this.hits = metrics.gauge("etcd_grpc_proxy_cache_hits_total", "Total number of cache hits");
-        this.misses = metrics.gauge("etcd_grpc_proxy_cache_misses_total", "Total number of cache misses");
-        metrics.gauge("etcd_grpc_proxy_cache_keys_total", "Total number of keys/ranges cached", List.of(), this::size);
+        this.hits = metrics.gauge("etcd_grpc_proxy_cache_hits_total", "Ranges served from the cache.");
+        this.misses =
+                metrics.gauge("etcd_grpc_proxy_cache_misses_total", "Serializable ranges that were not in the cache.");
+        metrics.gauge("etcd_grpc_proxy_cache_keys_total", "Responses in the cache.", List.of(), this::size);
     }
 
     private synchronized int size() {

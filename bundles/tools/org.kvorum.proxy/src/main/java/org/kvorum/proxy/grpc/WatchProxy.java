@@ -45,8 +45,9 @@ final class WatchProxy {
     WatchProxy(ClusterWatches cluster, Metrics metrics) {
         this.cluster = cluster;
         this.watchers = metrics.gauge(
-                "etcd_grpc_proxy_watchers_coalescing_total", "Total number of current watchers coalescing");
-        this.events = metrics.counter("etcd_grpc_proxy_events_coalescing_total", "Total number of events coalescing");
+                "etcd_grpc_proxy_watchers_coalescing_total", "Watchers that share a watch at the cluster.");
+        this.events =
+                metrics.counter("etcd_grpc_proxy_events_coalescing_total", "Events delivered through a shared watch.");
         watchers.set(0);
         events.add(0);
     }

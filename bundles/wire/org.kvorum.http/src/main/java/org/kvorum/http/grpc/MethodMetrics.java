@@ -66,11 +66,9 @@ public final class MethodMetrics {
             handled.put(code, outcomes.with(code.label(), method, service, type));
         }
         receivedBytes = metrics.counter(
-                        prefix + "client_grpc_received_bytes_total",
-                        "The total number of bytes received from grpc clients.")
+                        prefix + "client_grpc_received_bytes_total", "Bytes of gRPC messages from clients.")
                 .with();
-        sentBytes = metrics.counter(
-                        prefix + "client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.")
+        sentBytes = metrics.counter(prefix + "client_grpc_sent_bytes_total", "Bytes of gRPC messages to clients.")
                 .with();
     }
 
