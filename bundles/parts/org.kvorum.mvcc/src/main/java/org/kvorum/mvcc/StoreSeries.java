@@ -37,7 +37,7 @@ final class StoreSeries {
         ranges = counter(metrics, "etcd_mvcc_range_total", "Range operations on the store.");
         puts = counter(metrics, "etcd_mvcc_put_total", "Put operations on the store.");
         deletes = counter(metrics, "etcd_mvcc_delete_total", "Delete operations on the store.");
-        txns = counter(metrics, "etcd_mvcc_txn_total", "Transactions on the store.");
+        txns = counter(metrics, "etcd_mvcc_txn_total", "Transactions with several operations.");
         metrics.gauge(
                 "etcd_debugging_mvcc_total_put_size_in_bytes",
                 "Bytes of all keys and values that were put.",
@@ -61,7 +61,7 @@ final class StoreSeries {
         compactionPause = histogram(
                 metrics,
                 "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-                "Duration of one batch of a compaction.",
+                "Time to collect one batch of a compaction.",
                 1,
                 13);
         compaction = histogram(

@@ -30,11 +30,7 @@ final class BackendSeries {
                 quick(metrics, "etcd_debugging_disk_backend_commit_spill", "commit.spill called by the backend");
         // The backend does not write snapshots itself; the metric stays empty.
         var unusedSnapshot = metrics.histogram(
-                        "etcd_disk_backend_snapshot_duration_seconds",
-                        "Duration of a snapshot of the database.",
-                        0.01,
-                        2,
-                        17)
+                        "etcd_disk_backend_snapshot_duration_seconds", "Never observed.", 0.01, 2, 17)
                 .with();
         defragment = metrics.histogram(
                         "etcd_disk_backend_defrag_duration_seconds", "Duration of a defragmentation.", 0.1, 2, 13)

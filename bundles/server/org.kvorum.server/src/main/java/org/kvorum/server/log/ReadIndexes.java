@@ -106,7 +106,8 @@ public final class ReadIndexes {
         this.appliedIndex = appliedIndex;
         this.revokesAppliedUpTo = revokesAppliedUpTo;
         this.timeoutNanos = timeout.toNanos();
-        this.failed = metrics.counter("etcd_server_read_indexes_failed_total", "ReadIndex requests that failed.")
+        this.failed = metrics.counter(
+                        "etcd_server_read_indexes_failed_total", "ReadIndex requests repeated after an election.")
                 .with();
         this.slow = metrics.counter(
                         "etcd_server_slow_read_indexes_total",

@@ -44,10 +44,10 @@ final class WatchProxy {
 
     WatchProxy(ClusterWatches cluster, Metrics metrics) {
         this.cluster = cluster;
-        this.watchers = metrics.gauge(
-                "etcd_grpc_proxy_watchers_coalescing_total", "Watchers that share a watch at the cluster.");
+        this.watchers =
+                metrics.gauge("etcd_grpc_proxy_watchers_coalescing_total", "Watchers of the clients of this proxy.");
         this.events =
-                metrics.counter("etcd_grpc_proxy_events_coalescing_total", "Events delivered through a shared watch.");
+                metrics.counter("etcd_grpc_proxy_events_coalescing_total", "Events that shared watches have saved.");
         watchers.set(0);
         events.add(0);
     }
