@@ -262,6 +262,60 @@ final class BackupWriterSimTest {
                 .contains(timelines.get(0).id(), timelines.get(1).id());
     }
 
+    /** After a crash, the database may be between the ends of the two timelines, until the WAL is replayed. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1500, 4000})
+    void forcedMemberNeverReturnsToTheTimelineThatItHasLeft(int batchMillis) throws IOException {
+        start(Mixture.backups().and(Scenario.BATCH_INTERVAL, Duration.ofMillis(batchMillis)));
+        work(2, cluster.leader());
+        pass(10);
+        cluster.machines().forEach(cluster::kill);
+        var forced = cluster.forced(cluster.machines().get(0));
+        var member = run(forced);
+        work(20, member);
+        var fork = timelines().get(1).id();
+        for (int millis = 0; millis < 3000; millis += 200) {
+            put(member);
+            cluster.runFor(Duration.ofMillis(millis));
+            cluster.kill(forced);
+            assertThat(forced.start()).isEmpty();
+            cluster.await(() -> {
+                assertThat(forced.files().get(TIMELINE_FILE))
+                        .extracting(Bytes::toStringUtf8)
+                        .asString()
+                        .startsWith("CONTINUED " + fork);
+                forced.hasNewMember();
+                return forced.member().filter(each -> status(each).writing()).isPresent();
+            });
+            member = forced.member().orElseThrow();
+        }
+        long revision = work(5, member);
+        assertThat(latest()).isEqualTo(revision);
+        assertThat(problems(member)).isEmpty();
+    }
+
+    @Test
+    void crashBeforeTheFirstChunkOfAForkLeavesTheOldTimelineAlone() throws IOException {
+        start();
+        work(2, cluster.leader());
+        pass(10);
+        cluster.machines().forEach(cluster::kill);
+        var old = timelines().get(0).id();
+        var before = objects();
+        var forced = cluster.forced(cluster.machines().get(0));
+        var member = run(forced);
+        cluster.await(() -> !status(member).timeline().isEmpty());
+        cluster.kill(forced);
+        assertThat(objects()).filteredOn(name -> !before.contains(name)).allMatch(name -> name.contains("_forked_"));
+
+        var restarted = run(forced);
+        long revision = work(20, restarted);
+
+        assertThat(objects()).filteredOn(name -> name.startsWith(old)).isSubsetOf(before);
+        assertThat(latest()).isEqualTo(revision);
+        assertThat(problems(restarted)).isEmpty();
+    }
+
     @Test
     void forcedMemberContinuesTheTimelineThatANewMemberHasBegun() throws IOException {
         start(Mixture.backups().and(Scenario.SMALL_HEAP, true));

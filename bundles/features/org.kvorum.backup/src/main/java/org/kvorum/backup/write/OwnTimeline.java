@@ -230,12 +230,23 @@ final class OwnTimeline {
                     .filter(seen -> seen.match() == Match.SAME && (!forced || hasJoinedSinceTheFork(seen.writer())))
                     .flatMap(TimelineTracker.Seen::head)
                     .filter(entry -> entry.requestId() != 0);
-            if (last.isPresent() && newer && all.contains(candidate)) {
+            if (last.isPresent() && newer && all.contains(candidate) && !hasForkedFrom(candidate)) {
                 enter(candidate, last.get(), "resuming the backup");
                 return true;
             }
         }
         return false;
+    }
+
+    /** Such a timeline can match the log while the fork does not: during a WAL replay, or before its first chunk. */
+    private boolean hasForkedFrom(TimelineName timeline) throws IOException {
+        return ancestry()
+                .timeline()
+                .filter(all::contains)
+                .map(recorded -> recorded.first(all))
+                .filter(fork -> timeline.id().compareTo(fork.id()) < 0)
+                .filter(fork -> fork.lineage(all, any -> true).contains(timeline.first(all)))
+                .isPresent();
     }
 
     /** {@code --force-new-cluster} has removed all other members, so each one that is listed now was added later. */
