@@ -212,9 +212,15 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
     @Override
     protected void deleteFinding(Host host) {
+        // With --auto-repair, a member resumes by itself, if it can compare the logs.
+        if (!repairs(host)) {
+            deleteFindingFile(host);
+        }
+    }
+
+    private void deleteFindingFile(Host host) {
         var files = copyDisk(host);
-        // With --auto-repair, a member resumes by itself.
-        if (!repairs(host) && files.remove(Path.of("/data", FINDING)) != null) {
+        if (files.remove(Path.of("/data", FINDING)) != null) {
             node(host).exited = false;
             machine(host).setFiles(files);
         }
@@ -628,8 +634,42 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
     /** Returns whether two attached disks have different committed entries. */
     boolean hasTwoHistories() {
-        var logs = disks().stream().flatMap(files -> WalCopy.of(files).stream()).toList();
+        var logs = logs();
         return logs.stream().anyMatch(log -> logs.stream().anyMatch(other -> !log.covers(other) && !other.covers(log)));
+    }
+
+    /**
+     * Returns whether a WAL begins after the commit index of the leader. If that leader has just committed a write, the
+     * WAL belongs to another history, although it no longer has the entries that differ.
+     */
+    boolean hasLogBeyondTheLeader() {
+        return leaders().stream().anyMatch(leader -> logs().stream()
+                .anyMatch(log -> leader.status().committedIndex() < log.start().index()));
+    }
+
+    /**
+     * Does what self-repair.md asks for if two logs do not overlap, so that the members cannot compare them: deletes
+     * the findings. Returns whether a member had one, and the cluster is then available with one history and all keys.
+     */
+    boolean resumesWithoutAnOverlap() {
+        var logs = logs();
+        boolean blocked = disks().stream()
+                .filter(files -> files.containsKey(Path.of("/data", FINDING)))
+                .flatMap(files -> WalCopy.of(files).stream())
+                .anyMatch(log -> logs.stream()
+                        .anyMatch(other -> log.commit() < other.start().index()
+                                || other.commit() < log.start().index()));
+        if (!blocked) {
+            return false;
+        }
+        var before = kept();
+        restart(hosts, () -> hosts.forEach(this::deleteFindingFile));
+        settle();
+        return isAvailable() && violation.isEmpty() && kept().containsAll(before) && !hasMerged();
+    }
+
+    private List<WalCopy> logs() {
+        return disks().stream().flatMap(files -> WalCopy.of(files).stream()).toList();
     }
 
     /** Returns the files of the attached disks. */

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *   <li>Nothing is quarantined, and no member is removed, except with {@code --replace-if-empty}.
  *   <li>The cluster is available if the oracle's is, or if a quorum has kept its disks.
  *   <li>If that flag has replaced a member or the disks have two histories, it may first need approvals.
+ *   <li>If a majority had wrong disks and the logs do not overlap, the operator may first have to delete the findings.
  *   <li>After a deliberate recovery, the cluster keeps serving beside one leftover member.
  * </ul>
  */
@@ -247,7 +248,10 @@ public final class OperatorSearch implements Search {
             return Optional.of("a member was removed without an approval");
         }
         if (cluster.isAvailable()) {
-            return isManual(sequence) || cluster.recoversWithApprovals() || cluster.hasTwoHistories()
+            return isManual(sequence)
+                            || cluster.recoversWithApprovals()
+                            || cluster.hasTwoHistories()
+                            || cluster.hasLogBeyondTheLeader()
                     ? Optional.empty()
                     : Optional.of("approvals do not bring all members back");
         }
@@ -260,6 +264,7 @@ public final class OperatorSearch implements Search {
                         && !isManual(sequence)
                         && LongStream.range(0, ORACLE_SEEDS)
                                 .allMatch(seed -> run(sequence, seed, false).isAvailable())
+                        && !cluster.resumesWithoutAnOverlap()
                 ? Optional.of("the cluster is unavailable, but available without automation")
                 : Optional.empty();
     }

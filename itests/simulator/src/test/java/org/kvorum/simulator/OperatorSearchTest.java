@@ -85,6 +85,32 @@ final class OperatorSearchTest {
                 .isEmpty();
     }
 
+    /** After a rollback of a majority, one WAL begins after the end of another. Only an operator can decide. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bootstrap migrated,earlier m3,earlier m1,write compacted",
+                "bootstrap etcd,empty all m2/3/m1/0/m3,original m1,restored m3,restored m2 reboot m2/3/m1/0.3/m3",
+                "bootstrap etcd,stop m2,earlier m1,snapshot m3,earlier m1,start m2,write compacted,"
+                        + "empty m2 reboot m2/0/m3/0.3/m1,earlier m2,original m1,restored m3"
+            })
+    void logsWithoutAnOverlapDoNoHarm(String sequence) {
+        assertThat(search.failure(List.of(sequence.split(",", -1)))).isEmpty();
+    }
+
+    @Test
+    void historyThatOnlyASnapshotHoldsIsKept() {
+        var cluster = new OperatedCluster(1, true);
+        Stream.of("bootstrap migrated", "earlier m3", "earlier m1", "write compacted")
+                .forEach(cluster::perform);
+        assertThat(cluster.hasLogBeyondTheLeader()).isFalse();
+        cluster.perform("original all");
+        assertThat(cluster.isAvailable()).isTrue();
+        assertThat(cluster.recoversWithApprovals()).isFalse();
+        assertThat(cluster.hasLogBeyondTheLeader()).isTrue();
+        assertThat(cluster.kept()).hasSizeGreaterThan(120).isEqualTo(cluster.acknowledged());
+    }
+
     private List<String> failuresInGrownClusters(String actions) {
         return failures(Stream.of("bootstrap grown,", "bootstrap grown manual,")
                 .map(first -> List.of((first + actions).split(",", -1))));
