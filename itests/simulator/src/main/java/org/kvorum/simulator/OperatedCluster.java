@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -632,10 +633,18 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         return merged;
     }
 
-    /** Returns whether two attached disks have different committed entries. */
+    /**
+     * Returns whether two attached disks have different committed entries. If a snapshot has replaced those, the keys
+     * may still show it: none is ever deleted, and each disk has an acknowledged key that the other lacks.
+     */
     boolean hasTwoHistories() {
-        var logs = logs();
-        return logs.stream().anyMatch(log -> logs.stream().anyMatch(other -> !log.covers(other) && !other.covers(log)));
+        var keys = hosts.stream().map(host -> kept(List.of(host))).toList();
+        return !isChain(logs(), WalCopy::covers) || !isChain(keys, Set::containsAll);
+    }
+
+    private static <T> boolean isChain(List<T> all, BiPredicate<T, T> covers) {
+        return all.stream()
+                .allMatch(one -> all.stream().allMatch(other -> covers.test(one, other) || covers.test(other, one)));
     }
 
     /**

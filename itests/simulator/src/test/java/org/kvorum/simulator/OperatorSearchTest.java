@@ -92,7 +92,10 @@ final class OperatorSearchTest {
                 "bootstrap migrated,earlier m3,earlier m1,write compacted",
                 "bootstrap etcd,empty all m2/3/m1/0/m3,original m1,restored m3,restored m2 reboot m2/3/m1/0.3/m3",
                 "bootstrap etcd,stop m2,earlier m1,snapshot m3,earlier m1,start m2,write compacted,"
-                        + "empty m2 reboot m2/0/m3/0.3/m1,earlier m2,original m1,restored m3"
+                        + "empty m2 reboot m2/0/m3/0.3/m1,earlier m2,original m1,restored m3",
+                "bootstrap restored,write few,earlier m2,earlier all m2/0/m3/3/m1,original m1 reboot m2/0.3/m3/0.3/m1,"
+                        + "write compacted,earlier m2 reboot m3/10/m2/10/m1,write compacted,"
+                        + "earlier m2 reboot m2/0/m3/10/m1,auto-repair all m1/3/m2/10/m3"
             })
     void logsWithoutAnOverlapDoNoHarm(String sequence) {
         assertThat(search.failure(List.of(sequence.split(",", -1)))).isEmpty();
@@ -104,10 +107,12 @@ final class OperatorSearchTest {
         Stream.of("bootstrap migrated", "earlier m3", "earlier m1", "write compacted")
                 .forEach(cluster::perform);
         assertThat(cluster.hasLogBeyondTheLeader()).isFalse();
+        assertThat(cluster.hasTwoHistories()).isFalse();
         cluster.perform("original all");
         assertThat(cluster.isAvailable()).isTrue();
         assertThat(cluster.recoversWithApprovals()).isFalse();
         assertThat(cluster.hasLogBeyondTheLeader()).isTrue();
+        assertThat(cluster.hasTwoHistories()).isTrue();
         assertThat(cluster.kept()).hasSizeGreaterThan(120).isEqualTo(cluster.acknowledged());
     }
 
