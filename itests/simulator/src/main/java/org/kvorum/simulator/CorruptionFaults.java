@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.simulator.Corruption.Kind;
@@ -411,7 +412,7 @@ final class CorruptionFaults {
         var disk = now.machine.environment().disk();
         disk.setContent(
                 corruption.file(),
-                now.ran && !isUnreadSegment(corruption, disk)
+                now.ran && !isUnreadSegment(corruption, disk) && !isAncestryStillLost(corruption, disk)
                         ? corruption.reverted(disk.contentOf(corruption.file()))
                         : corruption.before().toByteArray());
         now.machine.setCorrupt(false);
@@ -429,6 +430,17 @@ final class CorruptionFaults {
                 && !purged
                 && !corruption.kind().isInOneBlock()
                 && disk.files().stream().anyMatch(path -> segmentNumber(path) == number + 1);
+    }
+
+    /**
+     * Returns whether the corrupt file is the member's ancestry, and the member has not written it again. Its log
+     * cannot prove the ancestry before the backup has one of its entries, so it refuses to write until it has the file
+     * back.
+     */
+    private static boolean isAncestryStillLost(Corruption corruption, MemoryDisk disk) {
+        var now = disk.contentOf(corruption.file());
+        return corruption.file().endsWith(OfflineTools.TIMELINE_FILE)
+                && Objects.equals(now == null ? null : Bytes.wrap(now), corruption.after());
     }
 
     /** Returns -1 for a file that is no segment of the log. */

@@ -70,6 +70,22 @@ final class ClusterSimTest {
         }
     }
 
+    /** A member that is restored, and loses its ancestry before it has written to the backup. */
+    @Test
+    @Tag("full")
+    void backupResumesWhenTheAncestryIsBack() {
+        var mixture = Mixture.backups(Fault.WRONG_FILE)
+                .and(Scenario.MEMBERS, 1)
+                .and(Scenario.BACKUP, Scenario.Backup.FAULTY)
+                .and(Scenario.DISASTER, Scenario.Disaster.RESTORE)
+                .and(Scenario.CLIENTS, 1)
+                .and(Scenario.THINK, Duration.ofMillis(400));
+        for (long seed = 1; seed <= SEEDS / 2; seed++) {
+            var report = Run.of(mixture.of(seed), Sabotage.NONE, false);
+            assertThat(report.violations()).as("%s", report.scenario()).isEmpty();
+        }
+    }
+
     static Stream<Arguments> rareEvents() {
         var alone = faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(8));
         var large = alone.and(Scenario.DATA, Scenario.Data.LARGE).and(Scenario.ASKS, Mixture.PUTS);
