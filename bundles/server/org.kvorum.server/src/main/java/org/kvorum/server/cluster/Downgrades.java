@@ -15,6 +15,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.command.Command;
 import org.kvorum.command.DowngradeInfoSet;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,8 +77,9 @@ public record Downgrades(
                         : propose.apply(new DowngradeInfoSet(false, "")))
                 .handle((done, failure) -> {
                     if (failure != null) {
-                        var cause = failure.getCause() == null ? failure : failure.getCause();
-                        LOG.atError().addKeyValue("error", cause).log("failed to cancel downgrade");
+                        LOG.atError()
+                                .addKeyValue("error", Futures.unwrap(failure))
+                                .log("failed to cancel downgrade");
                     }
                     return null;
                 });

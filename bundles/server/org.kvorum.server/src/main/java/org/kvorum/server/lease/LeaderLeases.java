@@ -22,6 +22,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.concurrent.Ticker;
 
 /**
@@ -169,7 +170,7 @@ public final class LeaderLeases {
     }
 
     private static PeerLeaseResponse refusal(Throwable failure) {
-        var cause = failure.getCause() == null ? failure : failure.getCause();
+        var cause = Futures.unwrap(failure);
         if (cause instanceof RequestException refusal) {
             return refusal.error() == ErrorCode.TIMEOUT ? new PeerLeaseResponse.Behind() : refused();
         }
