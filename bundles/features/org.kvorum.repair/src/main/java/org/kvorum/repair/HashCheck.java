@@ -253,7 +253,7 @@ final class HashCheck implements MaintenanceTask {
         } else {
             LOG.atError()
                     .addKeyValue("error", finding)
-                    .log("a member without --auto-repair has inconsistent data; replace it");
+                    .log("a member with inconsistent data sends no repair report; without --auto-repair, replace it");
         }
     }
 
