@@ -46,8 +46,9 @@ public interface MemberCluster {
     CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller);
 
     /**
-     * Makes a learner a voter if it has caught up; completes with all members when this member has applied the change.
-     * A follower forwards the request to the leader, which checks the permissions of the caller again.
+     * Makes a learner a voter if it has caught up; completes with all members when the leader has applied the change,
+     * and the promoted member too, unless that is unreachable or takes more than a second. A follower forwards the
+     * request to the leader, which checks the permissions of the caller again.
      */
     CompletableFuture<MemberChange> promoteMember(long id, Caller caller);
 

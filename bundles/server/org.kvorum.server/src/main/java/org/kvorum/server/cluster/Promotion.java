@@ -4,6 +4,7 @@ package org.kvorum.server.cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -20,6 +21,7 @@ import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.PeerStatus;
 import org.kvorum.raft.RaftStatus;
@@ -90,7 +92,8 @@ public final class Promotion {
     }
 
     /**
-     * Promotes a learner, or forwards the request to the leader.
+     * Promotes a learner, or forwards the request to the leader. Then waits for up to a second until the learner has
+     * applied the change.
      *
      * @param token shows the leader that the caller may do this; empty while authentication is disabled
      */
@@ -163,13 +166,14 @@ public final class Promotion {
 
     private CompletableFuture<MemberChange> promoteHere(long id) {
         if (view.leader.getAsLong() != view.memberId) {
-            return failed(ErrorCode.NOT_LEADER);
+            return RequestException.failed(ErrorCode.NOT_LEADER);
         }
-        return caughtUp()
-                .thenCompose(applied -> view.status.get())
+        var applied = new CompletableFuture<Void>();
+        awaitApplied(view.committed.getAsLong(), ticker.nanos() + APPLIED_TIMEOUT.toNanos(), applied);
+        return applied.thenCompose(done -> view.status.get())
                 .thenCompose(status -> {
                     var refusal = refusal(status, id);
-                    return refusal == null ? reconfiguration.promote(id) : failed(refusal);
+                    return refusal == null ? reconfiguration.promote(id) : RequestException.failed(refusal);
                 })
                 .whenComplete(this::count);
     }
@@ -194,13 +198,6 @@ public final class Promotion {
         return learner.match() < READY_SHARE * leader.match() ? ErrorCode.LEARNER_NOT_READY : null;
     }
 
-    /** Completes when this member has applied all entries that are committed now. */
-    private CompletableFuture<Void> caughtUp() {
-        var done = new CompletableFuture<Void>();
-        awaitApplied(view.committed.getAsLong(), ticker.nanos() + APPLIED_TIMEOUT.toNanos(), done);
-        return done;
-    }
-
     private void awaitApplied(long index, long deadlineNanos, CompletableFuture<Void> done) {
         if (index <= view.applied.getAsLong()) {
             done.complete(null);
@@ -212,12 +209,11 @@ public final class Promotion {
     }
 
     private static ErrorCode errorOf(Throwable failure) {
-        var cause = failure.getCause() == null ? failure : failure.getCause();
-        return cause instanceof RequestException refusal ? refusal.error() : ErrorCode.UNKNOWN_METHOD;
+        return Futures.unwrap(failure) instanceof RequestException refusal ? refusal.error() : ErrorCode.UNKNOWN_METHOD;
     }
 
-    private static <T> CompletableFuture<T> failed(ErrorCode error) {
-        return RequestException.failed(error);
+    private static List<String> peerUrls(Optional<MemberInfo> member) {
+        return member.map(MemberInfo::peerUrls).orElse(List.of());
     }
 
     /** A request to promote a learner, sent to the current leader until one responds. */
@@ -235,7 +231,7 @@ public final class Promotion {
         void begin() {
             var unused = promoteHere(id).whenComplete((change, failure) -> {
                 if (failure == null) {
-                    response.complete(change);
+                    respond(change);
                 } else if (errorOf(failure) != ErrorCode.NOT_LEADER) {
                     response.completeExceptionally(failure);
                 } else if (view.leader.getAsLong() == view.memberId) {
@@ -249,7 +245,7 @@ public final class Promotion {
 
         private void askLeader() {
             long leader = view.leader.getAsLong();
-            var urls = membership.member(leader).map(MemberInfo::peerUrls).orElse(List.of());
+            var urls = peerUrls(membership.member(leader));
             if (leader == view.memberId) {
                 begin();
             } else if (urls.isEmpty()) {
@@ -264,7 +260,7 @@ public final class Promotion {
             if (reply instanceof PromoteReply.Promoted promoted) {
                 var members = promoted.members();
                 var member = members.stream().filter(one -> one.id() == id).findFirst();
-                response.complete(new MemberChange(member, members));
+                respond(new MemberChange(member, members));
             } else if (reply instanceof PromoteReply.NoSuchMember) {
                 fail(ErrorCode.MEMBER_NOT_FOUND);
             } else if (reply instanceof PromoteReply.NotReady refusal) {
@@ -273,6 +269,30 @@ public final class Promotion {
             } else {
                 again(ErrorCode.TIMEOUT);
             }
+        }
+
+        /**
+         * Responds when the promoted member has applied the change, because it refuses clients until then. With a cold
+         * JVM, that takes longer than the client's next request. The promotion is committed, so it also succeeds if
+         * that member is unreachable or late.
+         */
+        private void respond(MemberChange change) {
+            loop.schedule(APPLIED_TIMEOUT, () -> response.complete(change));
+            awaitVoter(change);
+        }
+
+        private void awaitVoter(MemberChange change) {
+            var unused = client.get()
+                    .members(peerUrls(change.member()), APPLIED_TIMEOUT)
+                    .whenComplete((known, failure) -> {
+                        if (failure != null
+                                || response.isDone()
+                                || known.members().stream().anyMatch(one -> one.id() == id && !one.learner())) {
+                            response.complete(change);
+                        } else {
+                            loop.schedule(RETRY_INTERVAL, () -> awaitVoter(change));
+                        }
+                    });
         }
 
         private void again(ErrorCode reason) {
