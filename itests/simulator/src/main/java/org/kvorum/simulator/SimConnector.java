@@ -191,7 +191,7 @@ final class SimConnector implements MemberConnector, Scheduler {
     }
 
     @Override
-    public CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses) {
+    public CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses, boolean early) {
         var machine = endpoint.equals(LOAD_BALANCER)
                 ? dice.oneOf(run.applications.machines())
                 : ((InetSocketAddress) addresses.get(0)).getHostString();

@@ -31,6 +31,15 @@ public final class Frames {
             SETTING_FRAME_BYTES_MAX = 0x5,
             SETTING_HEAD_BYTES_MAX = 0x6;
 
+    /**
+     * Kvorum's own setting, by which a client asks for the server's settings before a member has joined its cluster. It
+     * must come first.
+     */
+    public static final int SETTING_EARLY = 0xfb76;
+
+    /** An ALPN protocol that asks for the TLS handshake in the same way. No server selects it. */
+    public static final String ALPN_EARLY = "kvorum-early";
+
     /** The size of one setting. */
     public static final int SETTING_BYTES = 6;
 

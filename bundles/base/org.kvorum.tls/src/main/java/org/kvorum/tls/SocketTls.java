@@ -127,11 +127,11 @@ public final class SocketTls {
      * Makes the handshake on a connected socket. Blocks until it is done, or until the socket is closed.
      *
      * @param host the host that the socket is connected to
-     * @param protocol the protocol for ALPN, such as {@code h2}
+     * @param protocols the protocols for ALPN, such as {@code h2}
      * @return the socket for decrypted data
      * @throws IOException if the handshake fails; see {@link #reason}
      */
-    public Socket handshake(Socket socket, String host, String protocol) throws IOException {
+    public Socket handshake(Socket socket, String host, String... protocols) throws IOException {
         var name = options.serverName().isEmpty() ? host : options.serverName();
         var transport = SessionResumption.transport(!options.acceptsAll(), socket);
         var secure = (SSLSocket)
@@ -144,7 +144,7 @@ public final class SocketTls {
                 .toArray(String[]::new));
         // for the JDK's trust managers; ours always verifies the name
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        parameters.setApplicationProtocols(new String[] {protocol});
+        parameters.setApplicationProtocols(protocols);
         secure.setSSLParameters(parameters);
         secure.startHandshake();
         return secure;

@@ -112,7 +112,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                         profiles,
                         scrapes));
         try {
-            this.server = new HttpServer(bindings(settings, http), options, environment, metrics, loops);
+            this.server =
+                    new HttpServer(bindings(settings, http, member.joined()), options, environment, metrics, loops);
         } catch (RuntimeException e) {
             endCalls();
             closeThreads();
@@ -127,7 +128,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         this.ready = joined.isDone() ? joined.thenRun(report) : joined.thenRunAsync(report, loop);
     }
 
-    private List<Binding> bindings(MemberSettings settings, HttpEndpoints http) {
+    private List<Binding> bindings(MemberSettings settings, HttpEndpoints http, CompletableFuture<Void> joined) {
         HttpRouter besideGrpc =
                 settings.get(Setting.LISTEN_CLIENT_HTTP_URLS).isEmpty() ? http::forClients : HttpEndpoints::none;
         return List.of(
@@ -135,7 +136,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                         ClientPortOptions.urls(settings, Setting.LISTEN_CLIENT_URLS),
                         methods,
                         besideGrpc,
-                        Origin.CLIENT),
+                        Origin.CLIENT,
+                        joined),
                 new Binding(
                         ClientPortOptions.urls(settings, Setting.LISTEN_CLIENT_HTTP_URLS),
                         null,

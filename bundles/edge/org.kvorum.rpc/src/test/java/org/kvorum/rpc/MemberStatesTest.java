@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ConnectivityState;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -34,12 +38,21 @@ final class MemberStatesTest {
         var joined = member.joinLater();
         try (var fixture = new EdgeFixture(member, Map.of())) {
             var kv = KVGrpc.newFutureStub(fixture.channel);
-            status(fixture);
             var abandoned = kv.withDeadlineAfter(200, TimeUnit.MILLISECONDS).put(PUT);
             var patient = kv.put(PUT);
             assertThatThrownBy(abandoned::get).hasMessageContaining("DEADLINE_EXCEEDED");
-            // It follows the cancellation on the same connection.
-            status(fixture);
+            assertThat(fixture.channel.getState(false)).isEqualTo(ConnectivityState.CONNECTING);
+            assertThat(get(fixture, "/livez").statusCode()).isEqualTo(200);
+            // The gateway needs no handshake, so its calls wait in the member.
+            try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
+                socket.getOutputStream()
+                        .write(
+                                "POST /v3/kv/put HTTP/1.0\r\nGrpc-Timeout: 200m\r\nContent-Length: 14\r\n\r\n{\"key\":\"YQ==\"}"
+                                        .getBytes(StandardCharsets.UTF_8));
+                assertThat(socket.getInputStream())
+                        .asString(StandardCharsets.UTF_8)
+                        .startsWith("HTTP/1.0 504");
+            }
             assertThat(patient).isNotDone();
             assertThat(fixture.edge.ready()).isNotDone();
 

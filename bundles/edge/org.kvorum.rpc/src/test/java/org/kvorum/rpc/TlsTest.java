@@ -25,15 +25,21 @@ import java.security.cert.Certificate;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.frames.Frames;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.rpc.fake.FakeMember;
@@ -53,13 +59,17 @@ final class TlsTest {
     }
 
     private EdgeFixture serve(Map<String, String> settings) {
+        return serve(new FakeMember(), settings);
+    }
+
+    private EdgeFixture serve(FakeMember member, Map<String, String> settings) {
         var server = authority.issue("server", "127.0.0.1", "localhost");
         var all = new HashMap<>(Map.of(
                 "listen-client-urls", "https://127.0.0.1:0",
                 "cert-file", server.certificateFile().toString(),
                 "key-file", server.keyFile().toString()));
         all.putAll(settings);
-        return new EdgeFixture(new FakeMember(), all);
+        return new EdgeFixture(member, all);
     }
 
     private Map<String, String> demandingCertificates() {
@@ -81,6 +91,42 @@ final class TlsTest {
                 .range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("a"))
                         .build());
+    }
+
+    /**
+     * Some balancers count a connection as ready after the TLS handshake, and the others after the server's settings.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "h2", "h2,http/1.1"})
+    void aGrpcClientIsNotConnectedUntilTheMemberHasJoined(String offered) throws Exception {
+        var member = new FakeMember();
+        var joined = member.joinLater();
+        var context = SSLContext.getInstance("TLS");
+        context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+        try (var edge = serve(member, Map.of());
+                var socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", edge.port)) {
+            var parameters = socket.getSSLParameters();
+            parameters.setApplicationProtocols(offered.isEmpty() ? new String[0] : offered.split(","));
+            socket.setSSLParameters(parameters);
+            var secured = new AtomicBoolean();
+            var settings = new FutureTask<>(() -> {
+                socket.startHandshake();
+                secured.set(true);
+                socket.getOutputStream().write(Frames.PREFACE);
+                socket.getOutputStream().write(new byte[] {0, 0, 0, Frames.SETTINGS, 0, 0, 0, 0, 0});
+                return (int) socket.getInputStream().readNBytes(4)[3];
+            });
+            new Thread(settings).start();
+
+            var livez = send(edge.port, "/livez", request -> {});
+            assertThat(livez.statusCode()).isEqualTo(200);
+            assertThat(livez.version()).isEqualTo(HttpClient.Version.HTTP_2);
+            assertThatThrownBy(() -> settings.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+            assertThat(secured.get() && !offered.contains("http/1.1")).isFalse();
+
+            joined.complete(null);
+            assertThat(settings.get()).isEqualTo(Frames.SETTINGS);
+        }
     }
 
     @Test

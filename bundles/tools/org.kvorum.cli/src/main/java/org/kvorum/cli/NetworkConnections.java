@@ -85,6 +85,9 @@ public final class NetworkConnections implements Connections {
     private synchronized RpcClient client(List<String> targets) {
         return clients.computeIfAbsent(targets, unused -> {
             var balancer = new Balancer(targets, dialer, Balancer.Policy.PICK_FIRST);
+            if (targets.size() == 1) {
+                balancer.connectEarly();
+            }
             balancers.add(balancer);
             return new RpcClient(balancer, credentials, scheduler);
         });

@@ -191,6 +191,7 @@ public final class MaintenanceAdmin {
         Dialer.check(endpoint);
         var member = new Balancer(List.of(endpoint), connector, Balancer.Policy.PICK_FIRST);
         member.failFast();
+        member.connectEarly();
         var result = calls.track(() -> operation.apply(rpc.with(member)), decoder);
         var unused = result.whenCompleteAsync((value, failure) -> member.close(), rpc.scheduler());
         return calls.forApplication(result);

@@ -111,6 +111,7 @@ public final class HttpServer implements AutoCloseable {
 
     private void listen(Binding binding) {
         var web = new WebDispatcher(binding.router(), environment.clock(), memory);
+        var delay = new HandshakeDelay(binding.ready());
         for (var url : binding.urls()) {
             if (binding.urls().stream().anyMatch(url::isPlainFormOf)) {
                 continue;
@@ -122,7 +123,8 @@ public final class HttpServer implements AutoCloseable {
             BiFunction<String, ConnectionMemory.Account, Http2Connection> http2 =
                     (user, account) -> new Http2Connection(
                             binding.calls(), web::open, options.limits(), environment.ticker(), user, account);
-            var addresses = serve(url, binding.origin(), () -> new ProtocolSniffer(security, web, memory, http2));
+            var addresses =
+                    serve(url, binding.origin(), () -> new ProtocolSniffer(security, delay, web, memory, http2));
             listeners.add(new Listener(binding, url, List.copyOf(addresses)));
         }
     }

@@ -24,6 +24,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
     private final PortSecurity security;
+    private final HandshakeDelay delay;
     private final WebDispatcher http;
     private final ConnectionMemory memory;
     private final BiFunction<String, ConnectionMemory.Account, Http2Connection> http2;
@@ -35,10 +36,12 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
      */
     ProtocolSniffer(
             PortSecurity security,
+            HandshakeDelay delay,
             WebDispatcher http,
             ConnectionMemory memory,
             BiFunction<String, ConnectionMemory.Account, Http2Connection> http2) {
         this.memory = memory;
+        this.delay = delay;
         this.security = security;
         this.http = http;
         this.http2 = http2;
@@ -46,7 +49,10 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        security.install(ctx.pipeline(), ctx.name());
+        delay.installBefore(ctx, () -> {
+            security.install(ctx.pipeline(), ctx.name());
+            delay.installBefore(ctx, () -> {});
+        });
         memory.account(ctx.channel());
     }
 

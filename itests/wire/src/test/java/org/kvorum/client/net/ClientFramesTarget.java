@@ -47,7 +47,7 @@ public final class ClientFramesTarget implements FuzzTarget {
         var socket = socket(onTheWire(new FuzzInput(input)));
         Connection connection;
         try {
-            connection = new Connection(Endpoint.parse("server:1"), socket, socket, OPTIONS, SCHEDULER);
+            connection = new Connection(Endpoint.parse("server:1"), socket, socket, OPTIONS, SCHEDULER, false);
         } catch (IOException refused) {
             return;
         }

@@ -127,7 +127,7 @@ final class ResponsesTarget implements FuzzTarget {
         }
 
         @Override
-        public CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses) {
+        public CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses, boolean early) {
             return CompletableFuture.completedFuture(new Link(scheduler, messages));
         }
     }

@@ -64,6 +64,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     private int turn;
     private final AtomicLong outages = new AtomicLong();
     private boolean failFast;
+    private boolean early;
     private boolean started;
     private boolean closed;
 
@@ -128,6 +129,11 @@ public final class Balancer implements ChannelSource, AutoCloseable {
      */
     public synchronized void failFast() {
         failFast = true;
+    }
+
+    /** Also connects to members that have not joined their cluster, for diagnostics. Call it before the first call. */
+    public synchronized void connectEarly() {
+        early = true;
     }
 
     /** Returns the error for calls that must not wait for a connection; {@code null} if they may. */
@@ -369,7 +375,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         if (!added.isEmpty()) {
             connectOthersLater();
         }
-        var attempt = connector.connect(subchannel.endpoint, subchannel.addresses);
+        var attempt = connector.connect(subchannel.endpoint, subchannel.addresses, early);
         connecting.add(attempt);
         var unused = attempt.whenCompleteAsync(
                 (connection, failure) -> {

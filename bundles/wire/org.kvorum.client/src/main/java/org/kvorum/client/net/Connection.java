@@ -70,7 +70,7 @@ final class Connection implements MemberConnector.Channel {
     private final Socket raw;
     private final DataInputStream input;
     private final OutputStream output;
-    private final Http2Streams streams = new Http2Streams(this::canceled);
+    private final Http2Streams streams;
     private final CompletableFuture<String> unusable = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final AtomicBoolean probing = new AtomicBoolean();
@@ -92,9 +92,12 @@ final class Connection implements MemberConnector.Channel {
      * Exchanges the first frames. Blocks.
      *
      * @param raw the socket without TLS
+     * @param early see {@link MemberConnector#connect}
      */
-    Connection(Endpoint endpoint, Socket socket, Socket raw, ConnectionOptions options, Scheduler scheduler)
+    Connection(
+            Endpoint endpoint, Socket socket, Socket raw, ConnectionOptions options, Scheduler scheduler, boolean early)
             throws IOException {
+        this.streams = new Http2Streams(this::canceled, early);
         this.endpoint = endpoint;
         this.options = options;
         this.scheduler = scheduler;

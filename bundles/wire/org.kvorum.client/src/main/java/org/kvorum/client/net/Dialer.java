@@ -36,6 +36,7 @@ import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.frames.Frames;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.HostPort;
 import org.kvorum.tls.ClientTlsOptions;
@@ -149,7 +150,7 @@ public final class Dialer implements MemberConnector {
     }
 
     @Override
-    public CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses) {
+    public CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses, boolean early) {
         var parsed = Endpoint.parse(endpoint);
         var result = new CompletableFuture<Channel>();
         start("kvorum-client-reader", () -> {
@@ -158,10 +159,10 @@ public final class Dialer implements MemberConnector {
                 connection = dial(
                         parsed,
                         addresses,
-                        "h2",
+                        early ? List.of("h2", Frames.ALPN_EARLY) : List.of("h2"),
                         options.connectTimeout(),
                         result,
-                        (socket, raw) -> new Connection(parsed, socket, raw, options, scheduler));
+                        (socket, raw) -> new Connection(parsed, socket, raw, options, scheduler, early));
             } catch (IOException | RuntimeException | Error e) {
                 result.completeExceptionally(e);
                 return;
@@ -203,8 +204,8 @@ public final class Dialer implements MemberConnector {
     public HttpGetResponse page(String endpoint, String path, Duration timeout, Charset charset) throws IOException {
         var parsed = Endpoint.parse(endpoint);
         var request = "GET " + path + " HTTP/1.0\r\nHost: " + parsed.hostHeader() + "\r\n\r\n";
-        var response =
-                dial(parsed, addresses(parsed), "http/1.1", timeout, new CompletableFuture<>(), (socket, raw) -> {
+        var response = dial(
+                parsed, addresses(parsed), List.of("http/1.1"), timeout, new CompletableFuture<>(), (socket, raw) -> {
                     try (raw) {
                         var certificateEnd = HttpGetResponse.certificateEndOf(socket);
                         socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
@@ -231,7 +232,7 @@ public final class Dialer implements MemberConnector {
     private <T> T dial(
             Endpoint endpoint,
             List<SocketAddress> addresses,
-            String protocol,
+            List<String> protocols,
             Duration timeout,
             CompletableFuture<?> wanted,
             Handshake<T> handshake)
@@ -239,7 +240,7 @@ public final class Dialer implements MemberConnector {
         IOException failure = null;
         for (var address : addresses) {
             try {
-                return dial(endpoint, address, protocol, timeout, wanted, handshake);
+                return dial(endpoint, address, protocols, timeout, wanted, handshake);
             } catch (IOException e) {
                 // An error from a server is more informative than a refused connection.
                 failure = failure == null || failure.getCause() instanceof ConnectException ? e : failure;
@@ -270,7 +271,7 @@ public final class Dialer implements MemberConnector {
     private <T> T dial(
             Endpoint endpoint,
             SocketAddress address,
-            String protocol,
+            List<String> protocols,
             Duration timeout,
             CompletableFuture<?> wanted,
             Handshake<T> handshake)
@@ -298,7 +299,10 @@ public final class Dialer implements MemberConnector {
             raw.connect(address);
             connected = true;
             return handshake.run(
-                    certificates == null ? raw : certificates.handshake(raw, endpoint.host(), protocol), raw);
+                    certificates == null
+                            ? raw
+                            : certificates.handshake(raw, endpoint.host(), protocols.toArray(String[]::new)),
+                    raw);
         } catch (IOException e) {
             close(raw);
             if (late.get()) {

@@ -71,10 +71,13 @@ final class Http2Streams {
      *
      * @param onCancel receives each stream that its caller has canceled
      */
-    Http2Streams(Consumer<Stream> onCancel) {
+    Http2Streams(Consumer<Stream> onCancel, boolean early) {
         this.onCancel = onCancel;
         out.bytes(Frames.PREFACE, 0, Frames.PREFACE.length);
-        out.frame(2 * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
+        out.frame((early ? 3 : 2) * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
+        if (early) {
+            Frames.setting(out, Frames.SETTING_EARLY, 1);
+        }
         Frames.setting(out, Frames.SETTING_PUSH, 0);
         Frames.setting(out, Frames.SETTING_WINDOW_BYTES, STREAM_WINDOW_BYTES);
         Frames.windowUpdate(out, 0, CONNECTION_WINDOW_BYTES - Frames.DEFAULT_WINDOW_BYTES);

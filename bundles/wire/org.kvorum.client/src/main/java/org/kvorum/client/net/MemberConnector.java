@@ -29,8 +29,11 @@ public interface MemberConnector {
 
     /**
      * Connects to a server of an endpoint. Canceling the future ends the attempt. Fails with a message for the user.
+     *
+     * @param early whether a member that has not joined its cluster will do. It serves diagnostics, and other calls
+     *     wait
      */
-    CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses);
+    CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses, boolean early);
 
     /** An open connection. */
     @ConsumerType

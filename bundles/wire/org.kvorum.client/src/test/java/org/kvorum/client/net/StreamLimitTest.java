@@ -58,7 +58,7 @@ final class StreamLimitTest {
             var dialer = new Dialer(options, scheduler);
             var seeds = new Random(Long.getLong("kvorum.seed", 1));
             for (int i = 0; i < 300; i++) {
-                var connected = dialer.connect("member:1", List.of(listener.getLocalSocketAddress()));
+                var connected = dialer.connect("member:1", List.of(listener.getLocalSocketAddress()), false);
                 try (var socket = listener.accept()) {
                     new Scenario(new Random(seeds.nextLong()), socket, connected).run();
                 }

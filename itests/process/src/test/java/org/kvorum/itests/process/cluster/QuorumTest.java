@@ -8,13 +8,16 @@ import static org.kvorum.itests.process.cluster.Asked.readLocally;
 import static org.kvorum.itests.process.cluster.KvorumCluster.bytes;
 import static org.kvorum.itests.process.cluster.KvorumCluster.get;
 
+import io.etcd.jetcd.Client;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.itests.support.Await;
 
 /**
  * The number of members that a cluster can lose, and the effect of losing one more. The simulator has the other sizes.
@@ -29,6 +32,27 @@ class QuorumTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void balancersAvoidAMemberThatHasNotJoined() throws Exception {
+        try (var cluster = KvorumCluster.prepare(directory.resolve("waiting"), 3);
+                var other = KvorumCluster.prepare(directory.resolve("serving"), 1)) {
+            var waiting = cluster.member(0);
+            waiting.spawn();
+            other.startAll();
+            Await.every(100).until("the client port", () -> waiting.kvorumctl("", "endpoint", "status")
+                    .contains("no leader"));
+            var urls = new String[] {waiting.clientUrl(), other.member(0).clientUrl()};
+            try (var client = Client.builder()
+                    .endpoints(urls)
+                    .loadBalancerPolicy("round_robin")
+                    .build()) {
+                for (int i = 0; i < 60; i++) {
+                    get(client.getKVClient().put(bytes("k"), bytes("v")));
+                }
+            }
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({"3,1", "6,2"})
