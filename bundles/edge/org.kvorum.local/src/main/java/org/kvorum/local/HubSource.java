@@ -79,6 +79,11 @@ public final class HubSource implements WatchSource {
         }
 
         @Override
+        public boolean isReady(long bytes) {
+            return responses.isReady(bytes);
+        }
+
+        @Override
         public void send(WatchMessage message) {
             var fields = new WireWriter(message.encodedEvents().length() + 32)
                     .message(1, header -> header.varint(3, message.revision()))

@@ -78,6 +78,11 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
         return responses.isReady();
     }
 
+    @Override
+    public boolean isReady(long bytes) {
+        return responses.isReady(bytes);
+    }
+
     private void poll() {
         stopWatching();
         var unused = client.keyValue()

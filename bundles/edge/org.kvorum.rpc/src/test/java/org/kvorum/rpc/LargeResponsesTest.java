@@ -312,6 +312,11 @@ final class LargeResponsesTest {
         }
 
         @Override
+        public void rewind() {
+            produced.set(0);
+        }
+
+        @Override
         public void release() {
             released.countDown();
         }

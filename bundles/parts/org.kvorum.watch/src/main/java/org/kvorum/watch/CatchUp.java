@@ -118,7 +118,7 @@ final class CatchUp {
                 if (span == null) {
                     advance(watcher, revision + 1, processed);
                 } else {
-                    watcher.stream.sendLarge(watcher, shared, processed, span);
+                    watcher.stream.sendLarge(watcher, shared, span);
                 }
             }
         }
@@ -154,8 +154,7 @@ final class CatchUp {
                     watcher.selection = null;
                     continue;
                 }
-                watcher.stream.send(watcher, processed, delivery);
-                next = Math.min(next, delivery.omittedRevision());
+                next = Math.min(next, watcher.stream.send(watcher, delivery));
             }
             advance(watcher, next, processed);
         }

@@ -41,6 +41,39 @@ record Delivery(List<WatchMessage.Event> events, Bytes encoded, long omittedRevi
         return new Delivery(events, out.toBytes(), omittedRevision);
     }
 
+    /** Returns the revision of the event at this index. */
+    long revision(int index) {
+        return events.get(index).event().modRevision();
+    }
+
+    /** Returns the first revisions: one, or all up to {@code atLeast}, and further ones within the length. */
+    Delivery head(long atLeast, int bytesMax) {
+        if (encoded.length() <= bytesMax) {
+            return this;
+        }
+        int count = 0;
+        int length = 0;
+        for (int i = 0, bytes = 0; i < events.size(); i++) {
+            bytes += fieldBytes(events.get(i));
+            if (count > 0 && bytes > bytesMax && revision(i) > atLeast) {
+                return new Delivery(events.subList(0, count), encoded.slice(0, length), revision(i));
+            }
+            if (i + 1 < events.size() && revision(i + 1) > revision(i)) {
+                count = i + 1;
+                length = bytes;
+            }
+        }
+        return this;
+    }
+
+    /** Returns what follows a result of {@link #head}. */
+    Delivery after(Delivery head) {
+        return new Delivery(
+                events.subList(head.events.size(), events.size()),
+                encoded.slice(head.encoded.length(), encoded.length()),
+                omittedRevision);
+    }
+
     /** Appends the event as a field of a response if it fits; returns whether it does. */
     static boolean append(WatchMessage.Event event, ByteBuffer target) {
         boolean fits = fieldBytes(event) <= target.remaining();

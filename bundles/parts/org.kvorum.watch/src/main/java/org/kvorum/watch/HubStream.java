@@ -25,6 +25,11 @@ final class HubStream implements WatchStream {
     /** The estimated size of a response's fields other than its events. */
     static final int MESSAGE_OVERHEAD_BYTES = 64;
 
+    /**
+     * etcd sends each live revision by itself, so merged ones must stay well below the 4 MiB that many clients accept.
+     */
+    private static final int MERGED_BYTES_MAX = 1 << 20;
+
     /** The objects of a watcher and of its place in the index, approximately. */
     private static final int WATCHER_BYTES = 320;
 
@@ -63,6 +68,12 @@ final class HubStream implements WatchStream {
     private boolean unflushed;
     private long round;
     private boolean accepting;
+
+    /** Whether the sink takes messages of any length in this round. */
+    private boolean unlimited;
+
+    /** The length of the message that waits for the sink's memory; 0 if there is none. */
+    private long waitingBytes;
 
     @Nullable
     private Cancellable progressTimer;
@@ -181,7 +192,8 @@ final class HubStream implements WatchStream {
         } else if (request.watchId() != 0 && watchers.containsKey(request.watchId())) {
             refuse(current, "mvcc: duplicate watch ID provided on the WatchStream");
         } else {
-            var watcher = new Watcher(this, request.watchId() == 0 ? freeId() : request.watchId(), range, request);
+            var watcher =
+                    new Watcher(this, request.watchId() == 0 ? freeId() : request.watchId(), range, request, current);
             watchers.put(watcher.id, watcher);
             starts.merge(watcher.startRevision, 1, Integer::sum);
             send(new WatchMessage(current, watcher.id, true, false, 0, "", false, List.of(), Bytes.EMPTY));
@@ -214,6 +226,10 @@ final class HubStream implements WatchStream {
         if (watcher != null) {
             compactedCount -= watcher.state == Watcher.State.ENDED ? 1 : 0;
             starts.computeIfPresent(watcher.startRevision, (revision, count) -> count == 1 ? null : count - 1);
+            if (waitingBytes > 0) {
+                waitingBytes = 0;
+                ready();
+            }
             large.release(watcher);
             hub.dismiss(watcher);
             hub.watcherGone();
@@ -317,7 +333,9 @@ final class HubStream implements WatchStream {
     boolean accepts() {
         if (round != hub.round()) {
             round = hub.round();
-            accepting = isReady();
+            unlimited = !closed && large.isEmpty() && sink.isReady();
+            accepting = unlimited || isReady();
+            waitingBytes = accepting ? 0 : waitingBytes;
         }
         return accepting;
     }
@@ -332,7 +350,7 @@ final class HubStream implements WatchStream {
     }
 
     boolean isReady() {
-        return !closed && large.isEmpty() && sink.isReady();
+        return !closed && large.isEmpty() && sink.isReady(waitingBytes);
     }
 
     /** Makes a watcher lagging that was synced. Progress requests wait for it. */
@@ -343,24 +361,56 @@ final class HubStream implements WatchStream {
     }
 
     /** Sends the events of a revision from the store, after this round. The watcher is lagging until they are sent. */
-    void sendLarge(Watcher watcher, OpenRevisions.Shared shared, long headerRevision, Span span) {
+    void sendLarge(Watcher watcher, OpenRevisions.Shared shared, Span span) {
         delay(watcher, shared.revision);
-        large.add(watcher, shared, headerRevision, span);
+        large.add(watcher, shared, span);
     }
 
     /**
      * Sends events, in several messages if they are large and the watcher allows it. If not even their first revision
      * has fit into memory, sends that from the store.
+     *
+     * @return the first revision that is not sent, or {@link Delivery#COMPLETE}
      */
-    void send(Watcher watcher, long revision, Delivery delivery) {
+    long send(Watcher watcher, Delivery delivery) {
         if (delivery.events().isEmpty()) {
             try (var shared = hub.openRevision(delivery.omittedRevision())) {
-                sendLarge(watcher, shared, revision, Span.ALL);
+                sendLarge(watcher, shared, Span.ALL);
             } catch (CompactedException e) {
                 compacted(watcher, e.compactRevision());
             }
-            return;
+            return delivery.omittedRevision();
         }
+        for (var rest = delivery; ; ) {
+            var head = rest.head(watcher.createRevision, unlimited ? MERGED_BYTES_MAX : 0);
+            if (!unlimited && !hasSpace(head)) {
+                if (watcher.state == Watcher.State.SYNCED) {
+                    delay(watcher, head.revision(0));
+                }
+                return head.revision(0);
+            }
+            sendEvents(watcher, head);
+            if (head.events().size() == rest.events().size()) {
+                return delivery.omittedRevision();
+            }
+            rest = rest.after(head);
+        }
+    }
+
+    /** Returns whether a sink that is short of memory takes these events. If not, the stream waits until it does. */
+    private boolean hasSpace(Delivery next) {
+        if (unflushed && !closed) {
+            sink.flush();
+        }
+        int bytes = next.encoded().length() + MESSAGE_OVERHEAD_BYTES;
+        accepting = sink.isReady(bytes);
+        waitingBytes = accepting ? 0 : bytes;
+        return accepting;
+    }
+
+    private void sendEvents(Watcher watcher, Delivery delivery) {
+        long revision =
+                watcher.headerRevision(delivery.revision(delivery.events().size() - 1));
         watcher.idle = false;
         if (watcher.fragment
                 && delivery.events().size() > 1

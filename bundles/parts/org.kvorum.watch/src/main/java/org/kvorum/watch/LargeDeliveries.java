@@ -94,10 +94,10 @@ final class LargeDeliveries {
         deferred.clear();
     }
 
-    void add(Watcher watcher, OpenRevisions.Shared shared, long headerRevision, Span span) {
+    void add(Watcher watcher, OpenRevisions.Shared shared, Span span) {
         long fragmentBytes =
                 watcher.fragment ? hub.messageBytesMax() - HubStream.MESSAGE_OVERHEAD_BYTES : Long.MAX_VALUE;
-        queue.put(watcher, new LargeDelivery(watcher, shared, headerRevision, span, fragmentBytes));
+        queue.put(watcher, new LargeDelivery(watcher, shared, span, fragmentBytes));
         if (queue.size() == 1) {
             hub.run(this::step);
         }
@@ -118,7 +118,7 @@ final class LargeDeliveries {
             endFirst();
         } else if (delivery.watcher.state == Watcher.State.ENDED && !delivery.isBegun()) {
             endFirst();
-        } else if (sink.isReady()) {
+        } else if (sink.isReady(0)) {
             measureAndSend(delivery);
         } else {
             hub.loaded().stopWaiting(stream);
@@ -147,7 +147,8 @@ final class LargeDeliveries {
             return;
         }
         if (measured) {
-            if (!reserve(delivery)) {
+            // Stored events wait in the sink.
+            if ((delivery.isSmall() && !sink.isReady(delivery.length())) || !reserve(delivery)) {
                 paused = true;
                 return;
             }

@@ -27,7 +27,6 @@ final class LargeDelivery implements AutoCloseable {
 
     final Watcher watcher;
     final long revision;
-    private final long headerRevision;
     private final OpenRevisions.Shared shared;
     private final long fragmentBytes;
     private final int end;
@@ -44,10 +43,9 @@ final class LargeDelivery implements AutoCloseable {
      *
      * @param fragmentBytes the events of a message are shorter than this, unless there is only one
      */
-    LargeDelivery(Watcher watcher, OpenRevisions.Shared shared, long headerRevision, Span span, long fragmentBytes) {
+    LargeDelivery(Watcher watcher, OpenRevisions.Shared shared, Span span, long fragmentBytes) {
         this.watcher = watcher;
         this.revision = shared.revision;
-        this.headerRevision = headerRevision;
         this.shared = shared.retain();
         this.position = span.from();
         this.end = span.to();
@@ -109,7 +107,7 @@ final class LargeDelivery implements AutoCloseable {
         events.released = released;
         var small = Delivery.of(events.small, Delivery.COMPLETE);
         return new WatchMessage(
-                headerRevision,
+                watcher.headerRevision(revision),
                 watcher.id,
                 false,
                 false,
@@ -143,6 +141,7 @@ final class LargeDelivery implements AutoCloseable {
         private final List<WatchMessage.Event> small = new ArrayList<>(0);
 
         private Consumer<Boolean> released = complete -> {};
+        private int first;
         private int from;
         private int to;
         private int count;
@@ -162,7 +161,8 @@ final class LargeDelivery implements AutoCloseable {
             if (full) {
                 return false;
             }
-            from = count == 0 ? at : from;
+            first = count == 0 ? at : first;
+            from = first;
             to = at + 1;
             count++;
             length += bytes;
@@ -199,6 +199,13 @@ final class LargeDelivery implements AutoCloseable {
                         StatusCode.UNAVAILABLE, "revision " + revision + " was compacted while it was sent");
             }
             complete = from == to;
+        }
+
+        @Override
+        public void rewind() {
+            from = first;
+            readBytes = 0;
+            complete = false;
         }
 
         @Override

@@ -285,7 +285,7 @@ final class LoopWatchHub implements WatchHub {
                 watcher.selection = null;
                 watcher.stream.delay(watcher, change.revision());
             } else {
-                watcher.stream.send(watcher, change.revision(), delivery);
+                watcher.stream.send(watcher, delivery);
             }
         }
         processed = change.revision();
@@ -296,7 +296,7 @@ final class LoopWatchHub implements WatchHub {
     private void deliverLarge(long revision) {
         try (var shared = openRevision(revision)) {
             matching.locate(synced, shared.stored)
-                    .forEach((watcher, span) -> watcher.stream.sendLarge(watcher, shared, revision, span));
+                    .forEach((watcher, span) -> watcher.stream.sendLarge(watcher, shared, span));
         }
         processed = revision;
         recent.clear(revision);

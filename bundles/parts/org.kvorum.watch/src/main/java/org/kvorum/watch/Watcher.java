@@ -30,6 +30,9 @@ final class Watcher {
     final long startRevision;
     final Caller caller;
 
+    /** The revision of the store when the watcher was created. Later events are live, however late they are sent. */
+    final long createRevision;
+
     State state = State.ENDED;
 
     /** The watcher needs no event below this revision. Not updated while the watcher is synced. */
@@ -48,7 +51,8 @@ final class Watcher {
     @Nullable
     Selection selection;
 
-    Watcher(HubStream stream, long id, KeyRange range, WatchCreate request) {
+    Watcher(HubStream stream, long id, KeyRange range, WatchCreate request, long createRevision) {
+        this.createRevision = createRevision;
         this.stream = stream;
         this.id = id;
         this.range = range;
@@ -59,6 +63,11 @@ final class Watcher {
         this.progressNotify = request.progressNotify();
         this.startRevision = request.startRevision();
         this.caller = request.caller().lasting();
+    }
+
+    /** Returns the revision for the header of events that end with this one. Some clients resume after the header's. */
+    long headerRevision(long lastRevision) {
+        return Math.max(createRevision, lastRevision);
     }
 
     boolean wants(KvEvent event) {

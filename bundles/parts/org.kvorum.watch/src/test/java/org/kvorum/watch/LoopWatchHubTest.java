@@ -63,6 +63,47 @@ final class LoopWatchHubTest {
     }
 
     @Test
+    void mergesLiveRevisionsOnlyUpToAMebibyte() {
+        var random = new Random(1);
+        watch(prefix("k"), 0);
+        come();
+        for (int valueBytes = 3_000; valueBytes < 1_500_000; valueBytes *= 3) {
+            sink.messages.clear();
+            sink.ready = false;
+            int events = 0;
+            while (events < 12_000_000 / valueBytes) {
+                for (int key = random.nextInt(3); key >= 0; key--, events++) {
+                    store.put("k" + key, "v".repeat(random.nextInt(valueBytes)));
+                }
+                store.publish();
+                loop.runAll();
+            }
+            sink.ready = true;
+            stream.ready();
+            loop.runAll();
+
+            long previous = 0;
+            for (var message : sink.messages) {
+                long first = message.events().get(0).event().modRevision();
+                long last = message.events()
+                        .get(message.events().size() - 1)
+                        .event()
+                        .modRevision();
+                assertThat(first).isGreaterThan(previous);
+                assertThat(first == last ? 0 : message.encodedEvents().length()).isLessThanOrEqualTo(1 << 20);
+                assertThat(message.encodedEvents())
+                        .isEqualTo(Delivery.of(message.events(), 0).encoded());
+                assertThat(message.revision())
+                        .as("a client may resume after it")
+                        .isEqualTo(last);
+                previous = last;
+                events -= message.events().size();
+            }
+            assertThat(events).isZero();
+        }
+    }
+
+    @Test
     void refusesWatchersBeyondItsMemoryUntilOneIsCancelled() {
         sink.heldMax = 10_000;
         watch(key("a".repeat(6_000)), 0);
@@ -427,7 +468,7 @@ final class LoopWatchHubTest {
         assertThat(other.take()).containsExactly("0@1 created", "0@2 put a=1", "0@3 put a=2");
         sink.ready = true;
         stream.ready();
-        assertThat(come()).containsExactlyInAnyOrder("0@4 put a=1 put a=2", "1@4 put b=3");
+        assertThat(come()).containsExactlyInAnyOrder("0@3 put a=1 put a=2", "1@4 put b=3");
         assertThat(hub.counts()).isEqualTo(new WatchHub.Counts(2, 3, 0, 0));
         assertThat(store.historyReads).as("recent changes are in memory").isZero();
         put("a", "4");

@@ -117,7 +117,8 @@ final class WatchSimTest {
             }
             store.publish();
             clients.forEach(client -> {
-                client.room = Integer.MAX_VALUE;
+                client.room = random.nextBoolean() ? 0 : Integer.MAX_VALUE;
+                client.smallBytes = 1 << 20;
                 client.stream.ready();
             });
             loop.runAll();
@@ -170,6 +171,9 @@ final class WatchSimTest {
             private int room = Integer.MAX_VALUE;
             private boolean failed;
 
+            /** The length of the messages that pass although there is no space for others. */
+            private int smallBytes = -1;
+
             void create() {
                 var from = Bytes.utf8("k" + random.nextInt(keys));
                 var range =
@@ -204,7 +208,8 @@ final class WatchSimTest {
 
             void changeMood() {
                 room = random.nextBoolean() ? random.nextInt(4) : Integer.MAX_VALUE;
-                if (room > 0) {
+                smallBytes = random.nextBoolean() ? -1 : random.nextInt(1_000);
+                if (isReady(0)) {
                     stream.ready();
                 }
             }
@@ -212,6 +217,11 @@ final class WatchSimTest {
             @Override
             public boolean isReady() {
                 return room > 0;
+            }
+
+            @Override
+            public boolean isReady(long bytes) {
+                return isReady() || bytes <= smallBytes;
             }
 
             @Override
@@ -266,11 +276,13 @@ final class WatchSimTest {
         private final class Expected {
             private final WatchCreate request;
             private final List<WatchMessage.Event> parts = new ArrayList<>();
+            private final long created;
             private long next;
             private boolean over;
 
             Expected(WatchCreate request, long revision) {
                 this.request = request;
+                this.created = revision;
                 this.next = request.startRevision() == 0 ? revision + 1 : request.startRevision();
             }
 
@@ -282,7 +294,7 @@ final class WatchSimTest {
                     return;
                 }
                 long last = parts.get(parts.size() - 1).event().modRevision();
-                assertThat(message.revision()).isGreaterThanOrEqualTo(last);
+                assertThat(message.revision()).isEqualTo(Math.max(created, last));
                 assertThat(parts.stream().map(WatchMessage.Event::event).toList())
                         .isEqualTo(wanted(last));
                 for (var part : parts) {

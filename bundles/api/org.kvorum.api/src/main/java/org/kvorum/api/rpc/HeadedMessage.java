@@ -40,6 +40,12 @@ final class HeadedMessage implements LargeMessage {
     }
 
     @Override
+    public void rewind() {
+        begun = false;
+        rest.rewind();
+    }
+
+    @Override
     public void release() {
         rest.release();
     }

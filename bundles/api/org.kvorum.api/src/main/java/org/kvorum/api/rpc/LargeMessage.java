@@ -33,6 +33,11 @@ public interface LargeMessage {
      */
     void read(ByteBuffer target);
 
+    /** Lets {@link #read} begin again, with the same bytes. Only {@link PacedReceiver#sendPaced} needs it. */
+    default void rewind() {
+        throw new IllegalStateException("this message can be read only once");
+    }
+
     /** Called when the message is not read any more, sent or not. Thread-safe and idempotent. */
     void release();
 

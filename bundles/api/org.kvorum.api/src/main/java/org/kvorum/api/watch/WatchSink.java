@@ -13,6 +13,14 @@ public interface WatchSink {
      */
     boolean isReady();
 
+    /**
+     * Like {@link #isReady()}, for a message of this length. A small one may be accepted while others must wait for
+     * memory. A wrapper must pass this on.
+     */
+    default boolean isReady(long bytes) {
+        return isReady();
+    }
+
     /** Receives a message. Control messages (created, canceled) may come even if the sink is not ready. */
     void send(WatchMessage message);
 

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -24,7 +25,10 @@ import org.kvorum.http.grpc.PacedMessage;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.sockets.UnexpectedErrors;
 
-/** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
+/**
+ * A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. Each
+ * line is one HTTP chunk, as in etcd, because some clients parse chunks instead of lines.
+ */
 final class GatewayStream extends GatewayCall
         implements ResponseStream, LargeMessage.PacedReceiver, Interceptor.Stream {
     /** The objects of a request that waits. */
@@ -174,7 +178,12 @@ final class GatewayStream extends GatewayCall
 
     @Override
     public boolean isReady() {
-        return exchange.isReady() && hasMemory(this::ready);
+        return isReady(Long.MAX_VALUE);
+    }
+
+    @Override
+    public boolean isReady(long bytes) {
+        return exchange.isReady() && hasMemory(bytes, this::ready);
     }
 
     @Override
@@ -185,6 +194,9 @@ final class GatewayStream extends GatewayCall
             }
             begin();
             var line = Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n");
+            if (line.length() > Line.PIECE_BYTES) {
+                exchange.beginChunk(line.length());
+            }
             // In pieces, which show that a slow client still reads.
             for (int at = 0; at < line.length(); at += Line.PIECE_BYTES) {
                 exchange.part(line.slice(at, Math.min(line.length(), at + Line.PIECE_BYTES)));
@@ -209,26 +221,47 @@ final class GatewayStream extends GatewayCall
         next.start();
     }
 
-    /** Converts a long message to one line. Its parts must be whole fields. */
+    /**
+     * Converts a long message to one line. Its parts must be whole fields. A chunk begins with its length, so a first
+     * pass only measures the line.
+     */
     private final class Line implements PacedMessage.Writer {
         private static final int PIECE_BYTES = 64 * 1024;
 
         private final LargeMessage message;
         private @Nullable FieldDescriptor last;
 
+        /** The bytes of the message that the first pass has yet to read. */
+        private long unmeasured;
+
+        private long lineBytes;
+
         Line(LargeMessage message) {
             this.message = message;
+            this.unmeasured = exchange.hasChunks() ? message.length() : 0;
         }
 
         @Override
         public int write(long remaining) throws IOException {
+            if (unmeasured == 0) {
+                return convertPiece(remaining, piece -> sendPiece(piece, lineBytes));
+            }
+            unmeasured -= convertPiece(unmeasured, piece -> lineBytes += piece.length());
+            if (unmeasured == 0) {
+                message.rewind();
+                last = null;
+            }
+            return 0;
+        }
+
+        private int convertPiece(long remaining, Consumer<Bytes> pieces) throws IOException {
             var piece = ByteBuffer.allocate((int) Math.min(remaining, Math.max(PIECE_BYTES, message.partBytesMax())));
             message.read(piece);
             int bytes = piece.position();
             if (bytes == 0) {
                 throw new IllegalStateException("a response ends " + remaining + " bytes before its length");
             }
-            var out = new PacedOutput(null, GatewayStream.this::sendPiece);
+            var out = new PacedOutput(null, pieces);
             var json = new JsonStream(CodedInputStream.newInstance(piece.array(), 0, bytes), out);
             json.text(remaining == message.length() ? "{\"result\":{" : "");
             last = json.fields(descriptor.getOutputType(), last);
@@ -241,10 +274,13 @@ final class GatewayStream extends GatewayCall
         }
     }
 
-    private void sendPiece(Bytes piece) {
+    private void sendPiece(Bytes piece, long lineBytes) {
         synchronized (sending) {
             if (!closed) {
                 begin();
+                if (!inLine) {
+                    exchange.beginChunk(lineBytes);
+                }
                 inLine = piece.at(piece.length() - 1) != '\n';
                 exchange.part(piece);
             }

@@ -54,6 +54,9 @@ final class RangeStream implements RequestStream {
     /** The bytes that were sent of the last read. */
     private long readBytes;
 
+    /** The estimate for the next chunk while memory is short. */
+    private long lastChunkBytes;
+
     /** The pairs of the last read, until they are sent. */
     private @Nullable StoredPairs unsent;
 
@@ -159,7 +162,7 @@ final class RangeStream implements RequestStream {
             return;
         }
         // Until the connection counts the chunk as unread.
-        boolean reserved = context.hold(CHUNK_BYTES_MAX);
+        boolean reserved = out.isReady() && context.hold(CHUNK_BYTES_MAX);
         try {
             var pairs = stored.first(reserved ? CHUNK_BYTES_MAX : CHUNK_BYTES_MIN);
             if (pairs.size() < stored.size() && request.sortTarget() != 0) {
@@ -181,6 +184,7 @@ final class RangeStream implements RequestStream {
         var message = KvResponses.chunk(pairs);
         sent += pairs.size();
         readBytes += message.length();
+        lastChunkBytes = message.length();
         LargeMessage.send(List.of(message), out);
     }
 
@@ -220,7 +224,7 @@ final class RangeStream implements RequestStream {
             // Set `waiting` before checking isReady(): a later call of ready() then finds the request.
             waiting = read;
         }
-        if (out.isReady()) {
+        if (out.isReady(lastChunkBytes)) {
             ready();
         }
     }

@@ -158,7 +158,7 @@ final class SnapshotStream implements RequestStream {
         synchronized (this) {
             running = false;
             // The transport may have space again since the end of the loop above.
-            goOn = wanted || out.isReady();
+            goOn = wanted || hasSpace();
         }
         if (isOver()) {
             finish();
@@ -167,10 +167,14 @@ final class SnapshotStream implements RequestStream {
         }
     }
 
+    private boolean hasSpace() {
+        return out.isReady(Math.min(remainingBytes, PIECE_CHUNKS * CHUNK_BYTES));
+    }
+
     /** Sends chunks while there is space. Returns whether the database is complete. */
     private boolean sendRun(SnapshotContent source) {
         for (int i = 0; i < RUN_PIECES && 0 < remainingBytes; i++) {
-            if (isOver() || !out.isReady()) {
+            if (isOver() || !hasSpace()) {
                 return false;
             }
             var messages = new ArrayList<Chunk>();

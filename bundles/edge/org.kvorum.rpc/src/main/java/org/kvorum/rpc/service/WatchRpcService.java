@@ -127,6 +127,11 @@ public final class WatchRpcService extends MemberRpcService {
         }
 
         @Override
+        public boolean isReady(long bytes) {
+            return responses.isReady(bytes);
+        }
+
+        @Override
         public void send(WatchMessage message) {
             var stored = message.storedEvents();
             if (stored != null) {

@@ -127,6 +127,9 @@ public final class FakeHub implements WatchHub {
         }
 
         @Override
+        public void rewind() {}
+
+        @Override
         public void release() {}
     }
 

@@ -153,6 +153,11 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
         }
 
         @Override
+        public boolean isReady(long bytes) {
+            return next.isReady(bytes);
+        }
+
+        @Override
         public void send(WatchMessage message) {
             // After a compaction, the id of the watch stays in use until the client cancels it.
             if (message.canceled() && message.compactRevision() == 0) {

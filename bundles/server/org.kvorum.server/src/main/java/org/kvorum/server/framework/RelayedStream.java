@@ -89,8 +89,13 @@ final class RelayedStream implements WatchStream, WatchSink {
 
     @Override
     public boolean isReady() {
+        return isReady(Long.MAX_VALUE);
+    }
+
+    @Override
+    public boolean isReady(long bytes) {
         try {
-            return receiver.isReady();
+            return receiver.isReady(bytes);
         } catch (RuntimeException | LinkageError | AssertionError e) {
             lose(e);
             return false;

@@ -134,7 +134,7 @@ final class WatchProxy {
                     response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
             var whole = Protobuf.encode(response.toBuilder().clearWatchId().build());
             for (var watch : List.copyOf(watches)) {
-                if (!watch.stream.responses.isReady()) {
+                if (!watch.stream.responses.isReady(whole.length())) {
                     watch.next = Math.max(watch.next, next);
                     watches.remove(watch);
                     watch.stream.paused.add(watch);

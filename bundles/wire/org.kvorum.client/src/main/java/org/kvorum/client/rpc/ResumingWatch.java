@@ -72,6 +72,11 @@ public final class ResumingWatch implements AutoCloseable {
         default boolean isReady() {
             return true;
         }
+
+        /** See {@link ResponseStream#isReady(long)}. */
+        default boolean isReady(long bytes) {
+            return isReady();
+        }
     }
 
     /**
@@ -239,7 +244,12 @@ public final class ResumingWatch implements AutoCloseable {
 
         @Override
         public boolean isReady() {
-            return queuedBytes.get() < QUEUED_BYTES_MAX && listener.isReady();
+            return isReady(Long.MAX_VALUE);
+        }
+
+        @Override
+        public boolean isReady(long bytes) {
+            return queuedBytes.get() < QUEUED_BYTES_MAX && listener.isReady(bytes);
         }
 
         @Override

@@ -357,17 +357,26 @@ public final class ConnectionMemory {
         /**
          * Returns whether there is memory for a response that can wait; if not, closes the stalled connections. All
          * responses may use two thirds of the memory that nothing else uses. A client that has not read its earlier
-         * ones waits from one third on, so that it does not delay the others.
+         * ones waits from one third on, so that it does not delay the others. Beyond these limits, the connections with
+         * unread responses and this one divide up to another eighth, so that a small message does not wait for other
+         * clients.
+         *
+         * @param bytes the length of the response; {@link Long#MAX_VALUE} if it is unknown
          */
-        public boolean admitsMore() {
+        public boolean admits(long bytes) {
             long responses = unreadBytes.get();
             long third = Math.max(0, all.bytesMax() - all.used() + responses) / 3;
             if (responses + queuedBytes.get() <= (unread > SMALL_BYTES ? third : 2 * third)) {
                 return true;
             }
             evict(1, null);
-            // Responses that could not wait may have taken more. A few such clients must not stop all streams.
             synchronized (slowReaders) {
+                long rest = Math.max(all.bytesMax() / 128, Math.min(all.bytesMax() / 8, largeLimit() - all.used()));
+                long share = (rest - queuedBytes.get()) / (slowReaders.size() + 1);
+                if (bytes <= Math.max(SPARE_BYTES_MIN, share) - unread - queued.get()) {
+                    return true;
+                }
+                // Responses that could not wait may have taken more. A few such clients must not stop all streams.
                 return unread == 0
                         && slowReaders.size() < FEW_READERS
                         && all.used() + 4 * queuedBytes.get() <= all.bytesMax();

@@ -4,8 +4,8 @@ package org.kvorum.http.grpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -39,7 +39,9 @@ public abstract class CallContext implements RpcContext {
     private @Nullable List<Runnable> onCancel;
     private volatile ConnectionMemory.@Nullable Claim claim;
     private volatile boolean released;
-    private final AtomicBoolean waitsForMemory = new AtomicBoolean();
+
+    /** The length of the shortest message that waits for memory; -1 if there is none. */
+    private final AtomicLong waitingBytes = new AtomicLong(-1);
 
     @SuppressWarnings("UnusedVariable")
     private volatile int ended;
@@ -138,20 +140,19 @@ public abstract class CallContext implements RpcContext {
         return open == null || open.hold(bytes);
     }
 
-    /** See {@link ConnectionMemory.Account#admitsMore}. */
-    final boolean admitsMore() {
-        return memory == null || memory.admitsMore();
+    /** See {@link ConnectionMemory.Account#admits}. */
+    final boolean admits(long bytes) {
+        return memory == null || memory.admits(bytes);
     }
 
-    /** Returns whether a stream has memory for another message. If not, runs {@code ready} when it has. */
-    protected final boolean hasMemory(Runnable ready) {
-        if (memory == null || memory.admitsMore()) {
+    /** Returns whether a stream has memory for a message of this length. If not, runs {@code ready} when it has. */
+    protected final boolean hasMemory(long bytes, Runnable ready) {
+        if (memory == null || memory.admits(bytes)) {
             return true;
         }
-        if (waitsForMemory.compareAndSet(false, true)) {
+        if (waitingBytes.getAndUpdate(other -> other < 0 ? bytes : Math.min(other, bytes)) < 0) {
             memory.later(PacedMessage.POLL_MILLIS, () -> {
-                waitsForMemory.set(false);
-                if (!isCancelled() && hasMemory(ready)) {
+                if (!isCancelled() && hasMemory(waitingBytes.getAndSet(-1), ready)) {
                     ready.run();
                 }
             });

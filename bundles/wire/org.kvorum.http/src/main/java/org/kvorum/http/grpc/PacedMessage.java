@@ -45,7 +45,10 @@ public final class PacedMessage {
     /** The encoding of a protocol. */
     @ConsumerType
     public interface Writer {
-        /** Reads and sends the next piece, without waiting for the client. Returns how many bytes it has read. */
+        /**
+         * Reads and sends the next piece, without waiting for the client. Returns how many bytes of the message it has
+         * sent.
+         */
         int write(long remaining) throws IOException;
     }
 
@@ -104,7 +107,7 @@ public final class PacedMessage {
     }
 
     private boolean hasSpace() {
-        return ready.getAsBoolean() && call.admitsMore();
+        return ready.getAsBoolean() && call.admits(remaining);
     }
 
     private void sendPiece() {

@@ -160,7 +160,12 @@ final class StreamCall extends GrpcCall
 
     @Override
     public boolean isReady() {
-        return call.isReady() && hasMemory(this::onReady);
+        return isReady(Long.MAX_VALUE);
+    }
+
+    @Override
+    public boolean isReady(long bytes) {
+        return call.isReady() && hasMemory(bytes, this::onReady);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.web;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -13,12 +14,14 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -305,8 +308,52 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
     private final class Output implements HttpOutput {
         private final ChannelHandlerContext ctx;
 
+        /**
+         * The encoder makes a chunk of each part, so the parts of a longer one bypass it. Set at the first such chunk.
+         */
+        private volatile @Nullable ChannelHandlerContext encoder;
+
+        /** The bytes that this chunk still lacks. */
+        private long chunkBytes;
+
         Output(ChannelHandlerContext ctx) {
             this.ctx = ctx;
+        }
+
+        @Override
+        public boolean hasChunks() {
+            return ctx.pipeline().context(HttpResponseEncoder.class) != null;
+        }
+
+        @Override
+        public void beginChunk(long bytes) {
+            var raw = ctx.pipeline().context(HttpResponseEncoder.class);
+            if (raw != null) {
+                encoder = raw;
+                chunkBytes = bytes;
+                inOrder(() -> {
+                    var unused = raw.write(ascii(Long.toHexString(bytes) + "\r\n"));
+                });
+            }
+        }
+
+        private static ByteBuf ascii(String text) {
+            return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.US_ASCII));
+        }
+
+        /** A write on the event loop would overtake those of other threads, and could land inside a chunk. */
+        private void inOrder(Runnable write) {
+            if (encoder != null && ctx.executor().inEventLoop()) {
+                ctx.executor().execute(write);
+            } else {
+                write.run();
+            }
+        }
+
+        private void send(ChannelHandlerContext from, Object part, int bytes) {
+            inOrder(() -> from.writeAndFlush(part)
+                    .addListener(written -> memory.useForResponses(-bytes))
+                    .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE));
         }
 
         @Override
@@ -320,20 +367,23 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
             int bytes = next instanceof HttpContent part && memory.loop() != null
                     ? part.content().readableBytes()
                     : 0;
-            if (memory.useForResponses(bytes)) {
-                ctx.writeAndFlush(next)
-                        .addListener(written -> memory.useForResponses(-bytes))
-                        .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
-            } else {
+            var raw = encoder;
+            if (!memory.useForResponses(bytes)) {
                 ReferenceCountUtil.release(next);
                 abort();
+            } else if (raw != null && chunkBytes > 0 && next instanceof HttpContent part) {
+                var content = part.content();
+                chunkBytes -= content.readableBytes();
+                send(raw, chunkBytes > 0 ? content : Unpooled.wrappedBuffer(content, ascii("\r\n")), bytes);
+            } else {
+                send(ctx, next, bytes);
             }
         }
 
         @Override
         public void end(HttpObject part, boolean keepAlive) {
             answering = true;
-            finish(ctx, part, keepAlive);
+            inOrder(() -> finish(ctx, part, keepAlive));
         }
 
         @Override

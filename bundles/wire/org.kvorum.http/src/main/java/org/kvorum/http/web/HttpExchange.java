@@ -229,7 +229,7 @@ public final class HttpExchange {
     /** Starts a response that is sent in parts. */
     public void begin(int status, String contentType) {
         var response = new DefaultHttpResponse(version(), HttpResponseStatus.valueOf(status));
-        boolean chunked = !version().equals(HttpVersion.HTTP_1_0) && !isHead();
+        boolean chunked = isChunked();
         // For older clients, the end of the connection marks the end of the response.
         keepAlive &= chunked;
         prepare(response, contentType);
@@ -245,6 +245,27 @@ public final class HttpExchange {
         begin(200, "");
         connection.pipeline().remove(HttpResponseEncoder.class);
         return connection;
+    }
+
+    /** Returns whether the parts of a response are HTTP/1.1 chunks, whose ends a client can see. */
+    public boolean hasChunks() {
+        return isChunked() && output.hasChunks();
+    }
+
+    private boolean isChunked() {
+        return !version().equals(HttpVersion.HTTP_1_0) && !isHead();
+    }
+
+    /**
+     * Makes the next parts one chunk, if the response {@linkplain #hasChunks has chunks}. Until it is complete, the
+     * response can only be aborted.
+     *
+     * @param bytes the exact total length of these parts; positive
+     */
+    public void beginChunk(long bytes) {
+        if (hasChunks()) {
+            output.beginChunk(bytes);
+        }
     }
 
     /** Sends a part immediately. */

@@ -8,6 +8,14 @@ interface HttpOutput {
     /** Sends the head, which may wait for the first part, or a part. */
     void write(HttpObject next);
 
+    /** See {@link HttpExchange#hasChunks}. */
+    default boolean hasChunks() {
+        return false;
+    }
+
+    /** See {@link HttpExchange#beginChunk}. Only if the output has chunks. */
+    default void beginChunk(long bytes) {}
+
     /**
      * Sends the last part, or the whole response.
      *

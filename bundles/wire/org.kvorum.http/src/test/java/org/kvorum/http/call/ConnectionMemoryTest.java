@@ -62,53 +62,71 @@ final class ConnectionMemoryTest {
     void streamsWaitForClientsThatReadButNotForStalledOnes() {
         var healthy = memory.account();
         assertThat(healthy.use(5 * MIB)).isTrue();
-        assertThat(healthy.admitsMore()).as("no response would free memory").isTrue();
+        assertThat(healthy.admits(Long.MAX_VALUE))
+                .as("no response would free memory")
+                .isTrue();
 
         var slow = withUnread(MIB);
-        assertThat(memory.account(slow).admitsMore()).isFalse();
-        assertThat(healthy.admitsMore())
+        assertThat(memory.account(slow).admits(Long.MAX_VALUE)).isFalse();
+        assertThat(healthy.admits(Long.MAX_VALUE))
                 .as("a slow client does not keep the free memory")
                 .isTrue();
         var stalled = Stream.generate(() -> withUnread(MIB / 6)).limit(8).toList();
         nanos += TimeUnit.SECONDS.toNanos(4);
         memory.account(slow).useForResponses(-1_000);
-        assertThat(healthy.admitsMore()).isFalse();
+        assertThat(healthy.admits(Long.MAX_VALUE)).isFalse();
         assertThat(stalled).allMatch(ConnectionMemoryTest::isOpen);
 
         nanos += TimeUnit.SECONDS.toNanos(2);
-        healthy.admitsMore();
+        healthy.admits(Long.MAX_VALUE);
         assertThat(stalled).noneMatch(ConnectionMemoryTest::isOpen);
         assertThat(isOpen(slow)).isTrue();
-        assertThat(healthy.admitsMore()).isTrue();
+        assertThat(healthy.admits(Long.MAX_VALUE)).isTrue();
     }
 
     @Test
     void oneSlowClientDoesNotStopTheStreamsOfOthers() {
         var slow = withUnread(7 * MIB);
-        assertThat(memory.account(slow).admitsMore()).isFalse();
-        assertThat(memory.account().admitsMore()).isTrue();
+        assertThat(memory.account(slow).admits(Long.MAX_VALUE)).isFalse();
+        assertThat(memory.account().admits(Long.MAX_VALUE)).isTrue();
         assertThat(isOpen(slow)).isTrue();
+    }
+
+    @Test
+    void smallMessagesPassWithinAnEighthOfTheMemory() {
+        for (int bytes = 4_000; bytes < MIB; bytes += bytes / 2) {
+            var stalled = new ArrayList<EmbeddedChannel>();
+            while (memory.account().admits(bytes)) {
+                stalled.add(withUnread(bytes));
+            }
+            assertThat(memory.account().admits(Math.max(2_000, bytes / 10)))
+                    .as("beside %d bytes each", bytes)
+                    .isTrue();
+            assertThat((long) stalled.size() * bytes).isLessThan(8L * MIB * 2 / 3 + MIB);
+            assertThat(stalled).noneMatch(each -> memory.account(each).admits(1));
+            stalled.forEach(EmbeddedChannel::finishAndReleaseAll);
+        }
     }
 
     @Test
     void responsesCountBeforeTheirEventLoopHasThem() {
         var connection = withUnread(0);
         memory.account(connection).queue(6 * MIB);
-        assertThat(memory.account().admitsMore()).isFalse();
+        assertThat(memory.account().admits(Long.MAX_VALUE)).isFalse();
         connection.runPendingTasks();
-        assertThat(memory.account().admitsMore()).isTrue();
+        assertThat(memory.account().admits(Long.MAX_VALUE)).isTrue();
     }
 
     @Test
     void manySmallStalledClientsDoNotBlockStreams() {
         var stalled = new ArrayList<EmbeddedChannel>();
-        while (memory.account().admitsMore()) {
+        while (memory.account().admits(Long.MAX_VALUE)) {
             stalled.add(withUnread(3_000));
         }
         nanos += TimeUnit.SECONDS.toNanos(6);
-        memory.account().admitsMore();
+        memory.account().admits(Long.MAX_VALUE);
         assertThat(stalled).noneMatch(ConnectionMemoryTest::isOpen);
-        assertThat(memory.account().admitsMore()).isTrue();
+        assertThat(memory.account().admits(Long.MAX_VALUE)).isTrue();
     }
 
     @Test

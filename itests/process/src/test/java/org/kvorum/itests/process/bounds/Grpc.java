@@ -127,6 +127,16 @@ final class Grpc implements Responses {
         var unused = body.read();
     }
 
+    /** Discards what has arrived, and allows one more byte. Nothing else can be read afterwards. */
+    void trickle() throws IOException {
+        while (in.available() > 0) {
+            in.skipNBytes(in.available());
+        }
+        acknowledge(0, 1);
+        acknowledge(stream, 1);
+        out.flush();
+    }
+
     private void header(int length, int type, int flags, int id) throws IOException {
         out.writeInt((length << 8) | type);
         out.write(flags);

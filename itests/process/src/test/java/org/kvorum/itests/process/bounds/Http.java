@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process.bounds;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
@@ -20,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class Http implements Responses {
     private final Socket socket;
     private final DataInputStream in;
+    private final boolean isWatch;
     private @Nullable JsonReader reader;
 
     /** Sends a POST, or a GET if there is no body. */
     Http(int port, String path, @Nullable String body) throws IOException {
+        isWatch = path.equals("/v3/watch");
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 17));
@@ -106,6 +110,11 @@ final class Http implements Responses {
             int length = Math.min(unread, lengthMax);
             in.readFully(to, offset, length);
             unread -= length;
+            if (isWatch && unread == 0 && length > 0) {
+                assertThat((char) to[offset + length - 1])
+                        .as("a chunk ends with a message")
+                        .isEqualTo('\n');
+            }
             return ended ? -1 : length;
         }
     }

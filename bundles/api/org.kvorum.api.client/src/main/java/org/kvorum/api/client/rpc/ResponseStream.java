@@ -10,6 +10,14 @@ public interface ResponseStream {
     /** Returns whether the transport can accept more messages. Messages sent while it cannot are buffered in memory. */
     boolean isReady();
 
+    /**
+     * Like {@link #isReady()}, for a message of this length. A small one may be accepted while others must wait for
+     * memory. A wrapper must pass this on.
+     */
+    default boolean isReady(long bytes) {
+        return isReady();
+    }
+
     /** Sends an encoded message. */
     void send(Bytes response);
 
