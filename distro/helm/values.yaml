@@ -66,6 +66,10 @@ persistence:
   labels: {}
   selector: {}
 
+# Whether a member with an empty volume replaces itself without "kvorumctl repair approve". A roll-out with missing or
+# wrong mounts then replaces all members, and can lose writes. Always on without persistence.
+replaceIfEmpty: false
+
 # What happens to the volumes when scaling down and on "helm uninstall": Retain or Delete.
 persistentVolumeClaimRetentionPolicy:
   whenScaled: Retain
@@ -110,6 +114,7 @@ backup:
     # The number of most recent snapshots that are kept regardless of age.
     count: null
   # If all volumes are empty, restore the cluster from the target instead of bootstrapping a new one.
+  # Implies replaceIfEmpty, with its risk.
   restoreIfEmpty: false
 
 # A service account is needed only for cloud credentials. The pods get no API server token.

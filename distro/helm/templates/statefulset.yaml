@@ -69,7 +69,9 @@ spec:
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/kvorum/data
             - --auto-repair
+            {{- if or .Values.replaceIfEmpty (not .Values.persistence.enabled) }}
             - --replace-if-empty
+            {{- end }}
             - --members-file=/etc/kvorum/cluster/members.txt
             - --initial-cluster=$(MEMBERS)
             - --initial-cluster-token={{ include "kvorum.host" . }}

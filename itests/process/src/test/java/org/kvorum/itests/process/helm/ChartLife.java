@@ -169,9 +169,7 @@ final class ChartLife {
         // One member comes back with the data of its removed id, and one without data.
         api.delete(CLAIMS + "data-kvorum-tls-4");
         release.apply("replicaCount=5");
-        node.await("an operator gives up the kept volume", () -> assertThat(
-                        release.exec("echo yes | " + TLS_ETCDCTL + " repair approve kvorum-tls-3"))
-                .contains("Approved"));
+        approve(release, "kvorum-tls-3");
         release.awaitHealthy("from 3 to 5 members again", 5);
         release.uninstall();
     }
@@ -218,8 +216,16 @@ final class ChartLife {
         api.delete(CLAIMS + "data-kvorum-tls-0");
         api.delete(PODS + "kvorum-tls-0");
         release.writeUntilNew(pod);
+        approve(release, "kvorum-tls-0");
         release.awaitHealthy("a deleted volume", 3);
         assertThat(release.voters()).as("it has forgotten its promises").doesNotContainValue(id);
+    }
+
+    /** As in helm.md: the command runs in another pod, which is ready. It fails until the member has asked. */
+    private void approve(Release release, String member) {
+        node.await("an operator gives up the volume of " + member, () -> assertThat(
+                        release.exec(1, "echo yes | " + TLS_ETCDCTL + " repair approve " + member))
+                .contains("Approved"));
     }
 
     private void defineCertificates() throws IOException, InterruptedException {

@@ -55,6 +55,7 @@ final class ChartTest {
             strings = {
                 "replicaCount=0",
                 "replicas=3",
+                "replaceIfEmpty=no",
                 "image.digest=latest",
                 "pdb.minAvailable=most",
                 "antiAffinity=hard",
@@ -128,6 +129,12 @@ final class ChartTest {
             """)
     void customaryValuesHaveTheirEffect(String values, String expected) throws Exception {
         assertThat(render(values)).containsIgnoringWhitespaces(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"replicaCount=3, false", "replaceIfEmpty=true, true", "persistence.enabled=false, true"})
+    void aPersistentVolumeIsGivenUpOnlyOnRequest(String values, boolean replaces) throws Exception {
+        assertThat(render(values).contains("- --replace-if-empty\n")).isEqualTo(replaces);
     }
 
     @Test

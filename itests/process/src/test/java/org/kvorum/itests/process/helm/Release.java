@@ -164,7 +164,11 @@ final class Release {
 
     /** Runs a shell command in the first pod. It must succeed. */
     String exec(String command) throws IOException, InterruptedException {
-        return Node.exec(ApiClient.NAMESPACE, name + "-0", command);
+        return exec(0, command);
+    }
+
+    String exec(int pod, String command) throws IOException, InterruptedException {
+        return Node.exec(ApiClient.NAMESPACE, name + "-" + pod, command);
     }
 
     /** Returns the addresses to which the client service leads. */
