@@ -100,13 +100,13 @@ final class MemberStatesTest {
     @Test
     void everyCheckShowsAFault() throws Exception {
         try (var fixture = new EdgeFixture(member, Map.of())) {
-            member.suffer(new MemberFault(false, "the disk hangs"));
+            member.suffer(new MemberFault(false, "a thread hangs"));
             for (var path : new String[] {"/health", "/health?serializable=true", "/livez", "/readyz"}) {
                 var response = get(fixture, path);
                 assertThat(response.statusCode()).as(path).isEqualTo(503);
-                assertThat(response.body()).contains("the disk hangs");
+                assertThat(response.body()).contains("a thread hangs");
             }
-            assertThat(status(fixture).getErrorsList()).containsExactly("the disk hangs");
+            assertThat(status(fixture).getErrorsList()).containsExactly("a thread hangs");
             assertThat(get(fixture, "/readyz/data_corruption").statusCode()).isEqualTo(200);
 
             member.suffer(new MemberFault(true, "page 7 is corrupt"));

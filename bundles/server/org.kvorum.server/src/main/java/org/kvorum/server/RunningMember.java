@@ -236,6 +236,11 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
     }
 
     @Override
+    public Optional<MemberFault> livenessFault() {
+        return parts.runtime.watchdog().livenessFault();
+    }
+
+    @Override
     public CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
         return parts.dispatcher.propose(command, caller);
     }

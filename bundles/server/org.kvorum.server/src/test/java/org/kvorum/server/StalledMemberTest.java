@@ -96,6 +96,28 @@ final class StalledMemberTest {
     }
 
     @Test
+    void aMemberWhoseDisksHangIsLiveUntilItsApplierHangsToo() throws Exception {
+        try (var cluster = new LocalCluster(directory);
+                var stalls = new Stalls(cluster)) {
+            var member = cluster.found("a").member("a");
+            put(member, "k", "v");
+            stalls.stall(member, "kvorum-wal");
+            stalls.stall(member, "kvorum-commit");
+
+            await(() -> member.fault().isPresent());
+            assertThat(get(MemberCheck.SERIALIZABLE_READ.run(member))).isEmpty();
+            assertThat(get(MemberCheck.LINEARIZABLE_READ.run(member))).isPresent();
+
+            stalls.stall(member, APPLIER);
+            await(() -> MemberCheck.SERIALIZABLE_READ.run(member).join().isPresent());
+            assertThat(get(MemberCheck.SERIALIZABLE_READ.run(member)))
+                    .get()
+                    .asString()
+                    .contains(APPLIER);
+        }
+    }
+
+    @Test
     void aRenewalWaitsForARevokeThatAnotherMemberHasAcknowledged() throws Exception {
         try (var cluster = new LocalCluster(directory).with("election-timeout", "5000");
                 var stalls = new Stalls(cluster)) {

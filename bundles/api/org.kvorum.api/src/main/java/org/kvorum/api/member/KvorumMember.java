@@ -65,6 +65,11 @@ public interface KvorumMember {
     /** Returns the reason if this member is corrupt or stalled. Cheap; never blocks. */
     Optional<MemberFault> fault();
 
+    /** Like {@link #fault}, but without the stalls that a hanging disk explains: a restart would not end those. */
+    default Optional<MemberFault> livenessFault() {
+        return fault();
+    }
+
     /** Returns a snapshot of the member's state. */
     MemberStatus status();
 

@@ -19,7 +19,7 @@ import org.kvorum.concurrent.Futures;
 public enum MemberCheck {
     /** The cluster has no corruption alarm, and the member has found no corruption in its data. */
     DATA_CORRUPTION("data_corruption"),
-    /** The member can read what it has applied, and has no {@link MemberFault}. */
+    /** The member can read what it has applied, and has no {@link KvorumMember#livenessFault}. */
     SERIALIZABLE_READ("serializable_read"),
     /** The member can read linearizably. */
     LINEARIZABLE_READ("linearizable_read"),
@@ -52,7 +52,7 @@ public enum MemberCheck {
      * Dependent stages must not block.
      */
     public CompletableFuture<Optional<String>> run(KvorumMember member) {
-        var fault = member.fault().filter(this::failsFor);
+        var fault = fault(member);
         if (fault.isPresent()) {
             return CompletableFuture.completedFuture(fault.map(MemberFault::reason));
         }
@@ -65,8 +65,13 @@ public enum MemberCheck {
         };
     }
 
-    private boolean failsFor(MemberFault fault) {
-        return this == DATA_CORRUPTION ? fault.corrupt() : this != NON_LEARNER;
+    private Optional<MemberFault> fault(KvorumMember member) {
+        return switch (this) {
+            case DATA_CORRUPTION -> member.fault().filter(MemberFault::corrupt);
+            case SERIALIZABLE_READ -> member.livenessFault();
+            case LINEARIZABLE_READ -> member.fault();
+            case NON_LEARNER -> Optional.empty();
+        };
     }
 
     private static CompletableFuture<Optional<String>> read(KvorumMember member, boolean serializable) {

@@ -70,9 +70,9 @@ public record Loops(
     /** Lets the watchdog watch the loops that requests wait for. */
     public void watchBy(Watchdog watchdog) {
         watchdog.watchClosely("kvorum-raft", raft);
-        watchdog.watchClosely("kvorum-wal", log);
+        watchdog.watchWriter("kvorum-wal", log);
         watchdog.watchClosely("kvorum-apply", apply);
-        watchdog.watchClosely("kvorum-commit", commit);
+        watchdog.watchWriter("kvorum-commit", commit);
         watchdog.watchClosely("kvorum-watch", watch);
     }
 }

@@ -49,6 +49,7 @@ public final class Watchdog {
     private final AtomicReference<@Nullable MemberFault> corruption = new AtomicReference<>();
     private volatile @Nullable Corruption lost;
     private volatile @Nullable MemberFault stall;
+    private volatile @Nullable MemberFault deadlock;
     private volatile boolean stopped;
 
     // The other fields belong to the loop.
@@ -89,7 +90,7 @@ public final class Watchdog {
      */
     public EventLoop watch(String name, EventLoop other) {
         var key = name + " " + loops.incrementAndGet();
-        watched.put(key, new Watched("the thread " + name, other, () -> {}, LONG_TASK_ROUNDS, LONG_TASK));
+        watched.put(key, new Watched("the thread " + name, other, () -> {}, LONG_TASK_ROUNDS, LONG_TASK, true));
         return new EventLoop() {
             @Override
             public boolean inLoop() {
@@ -116,12 +117,17 @@ public final class Watchdog {
 
     /** Watches a loop that requests wait for, and that runs as long as the member. */
     void watchClosely(String name, EventLoop other) {
-        watched.put(name, new Watched("the thread " + name, other, () -> {}, 1, timeout));
+        watched.put(name, new Watched("the thread " + name, other, () -> {}, 1, timeout, false));
+    }
+
+    /** Like {@link #watchClosely}, for a loop that waits for fsync. Its stall is no {@link #livenessFault}. */
+    void watchWriter(String name, EventLoop other) {
+        watched.put(name, new Watched("the thread " + name, other, () -> {}, 1, timeout, true));
     }
 
     /** Watches a disk by a probe on the loop that writes to it. */
     public void watchDisk(String what, EventLoop writer, Probe probe) {
-        watched.put(what, new Watched(what, writer, probe, DISK_ROUNDS, timeout));
+        watched.put(what, new Watched(what, writer, probe, DISK_ROUNDS, timeout, true));
     }
 
     public void start(Consensus consensus) {
@@ -167,6 +173,12 @@ public final class Watchdog {
         return Optional.ofNullable(corrupt == null ? stall : corrupt);
     }
 
+    /** Like {@link #fault}, but ignores the disks, their writers, and long tasks, which may wait for a disk too. */
+    public Optional<MemberFault> livenessFault() {
+        var corrupt = corruption.get();
+        return Optional.ofNullable(corrupt == null ? deadlock : corrupt);
+    }
+
     private void round(Consensus consensus) {
         if (stopped) {
             return;
@@ -174,12 +186,16 @@ public final class Watchdog {
         loop.schedule(ROUND, () -> round(consensus));
         rounds++;
         MemberFault found = null;
+        MemberFault stuck = null;
         for (var each : watched.values()) {
-            if (each.isStalled() && found == null) {
-                found = new MemberFault(false, each.reason());
+            if (each.isStalled()) {
+                var fault = new MemberFault(false, each.reason());
+                found = found == null ? fault : found;
+                stuck = stuck == null && !each.waitsForDisk ? fault : stuck;
             }
         }
         var before = stall;
+        deadlock = stuck;
         stall = found;
         // A member that installs a large snapshot is healthy, but cannot lead.
         boolean nowIneligible = hasStoppedApplying(consensus)
@@ -215,17 +231,19 @@ public final class Watchdog {
         private final Probe probe;
         private final int everyRounds;
         private final Duration limit;
+        private final boolean waitsForDisk;
 
         private volatile boolean asked;
         private volatile @Nullable IOException failure;
         private long silentRounds;
 
-        Watched(String what, EventLoop other, Probe probe, int everyRounds, Duration limit) {
+        Watched(String what, EventLoop other, Probe probe, int everyRounds, Duration limit, boolean waitsForDisk) {
             this.what = what;
             this.other = other;
             this.probe = probe;
             this.everyRounds = everyRounds;
             this.limit = limit;
+            this.waitsForDisk = waitsForDisk;
         }
 
         /** Counts a round, and sends the next probe if the last one has returned. */

@@ -43,6 +43,26 @@ final class WatchdogTest {
                 .contains(new MemberFault(false, "the thread background has not responded for 600 s"));
     }
 
+    @Test
+    void aDiskThatHangsForAnyTimeIsNoReasonForARestartAndHidesNone() {
+        var writer = loop();
+        var other = loop();
+        var unused = watchdog.watch("commit", writer);
+        watchdog.watchWriter("commit", writer);
+        watchdog.watchDisk("the disk", writer, () -> {});
+        watchdog.watchClosely("raft", other);
+
+        writer.close();
+        run(700);
+        assertThat(watchdog.fault()).isPresent();
+        assertThat(watchdog.livenessFault()).isEmpty();
+        assertThat(ineligible).containsExactly(true);
+
+        other.close();
+        run(6);
+        assertThat(watchdog.livenessFault().orElseThrow().reason()).contains("raft");
+    }
+
     /** A start uses a loop for a short time, to ask the other members. */
     @Test
     void aLoopThatItsOwnerHasClosedIsNoStall() {
