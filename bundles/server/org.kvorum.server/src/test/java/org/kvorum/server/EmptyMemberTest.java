@@ -89,7 +89,8 @@ final class EmptyMemberTest {
             boolean isNew = first.result == CheckResult.Kind.NO && second.result == CheckResult.Kind.NO;
             assertThat(start.running().isPresent()).as("%s, %s", first, second).isEqualTo(isNew);
             if (!isNew) {
-                assertThatThrownBy(start.ready()::join).hasMessageContaining("has already been bootstrapped");
+                assertThatThrownBy(start.ready()::join)
+                        .hasMessageContainingAll("has already been bootstrapped", "no quorum", "--force-new-cluster");
                 assertThat(settings.dataDirectory()).doesNotExist();
             }
             start.abort();

@@ -173,7 +173,9 @@ public final class EmptyMember implements RecoveringPeerHandler, AutoCloseable {
             throw new StartException("member " + Long.toHexString(id)
                     + " has already been bootstrapped: its cluster is running and lists it, but --data-dir"
                     + " contains no data for it; restore the directory, or remove the member, add it again and"
-                    + " start it with --initial-cluster-state=existing");
+                    + " start it with --initial-cluster-state=existing. If a majority has permanently lost its data,"
+                    + " there is no quorum for that: start the surviving member with the most data once with"
+                    + " --force-new-cluster, and add the others again; see docs/operate/disaster-recovery.md");
         }
     }
 
