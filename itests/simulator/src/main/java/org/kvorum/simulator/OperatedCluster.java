@@ -42,6 +42,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     private static final Duration RESTART_DELAY = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(8);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Path FINDING = Path.of("/data/member/kvorum/finding");
 
     private final Run run;
     private final SimNetwork network;
@@ -211,17 +212,9 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         return logs.stream().allMatch(log -> logs.stream().allMatch(log::covers));
     }
 
-    @Override
-    protected void deleteFinding(Host host) {
-        // With --auto-repair, a member resumes by itself, if it can compare the logs.
-        if (!repairs(host)) {
-            deleteFindingFile(host);
-        }
-    }
-
-    private void deleteFindingFile(Host host) {
+    private void deleteFinding(Host host) {
         var files = copyDisk(host);
-        if (files.remove(Path.of("/data", FINDING)) != null) {
+        if (files.remove(FINDING) != null) {
             node(host).exited = false;
             machine(host).setFiles(files);
         }
@@ -376,7 +369,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
 
     /**
      * Undoes all mistakes: connects and starts all members, attaches the original disks in turn, and reboots in the
-     * given order. All members then have the right data, so the operator deletes their findings.
+     * given order.
      */
     void undoMistakes(boolean autoRepair, String order) {
         hosts.forEach(host -> host.cut = false);
@@ -388,7 +381,7 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
                 .toList();
         leaderLast.forEach(host -> perform("original " + host.name));
         hosts.forEach(host -> host.autoRepair = autoRepair);
-        perform("resume all " + order);
+        perform("restart all " + order);
     }
 
     /** Checks that a recovered cluster keeps serving beside the leftover member, also after its own restart. */
@@ -663,18 +656,23 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     boolean resumesWithoutAnOverlap() {
         var logs = logs();
         boolean blocked = disks().stream()
-                .filter(files -> files.containsKey(Path.of("/data", FINDING)))
+                .filter(files -> files.containsKey(FINDING))
                 .flatMap(files -> WalCopy.of(files).stream())
                 .anyMatch(log -> logs.stream()
                         .anyMatch(other -> log.commit() < other.start().index()
                                 || other.commit() < log.start().index()));
-        if (!blocked) {
+        var before = kept();
+        return blocked && resumesWithoutFindings() && violation.isEmpty() && kept().containsAll(before) && !hasMerged();
+    }
+
+    /** Deletes the findings. Returns whether a member had one, and the cluster is then available. */
+    boolean resumesWithoutFindings() {
+        if (disks().stream().noneMatch(files -> files.containsKey(FINDING))) {
             return false;
         }
-        var before = kept();
-        restart(hosts, () -> hosts.forEach(this::deleteFindingFile));
+        restart(hosts, () -> hosts.forEach(this::deleteFinding));
         settle();
-        return isAvailable() && violation.isEmpty() && kept().containsAll(before) && !hasMerged();
+        return isAvailable();
     }
 
     private List<WalCopy> logs() {

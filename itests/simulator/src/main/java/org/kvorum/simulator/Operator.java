@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  *   <li>{@code lead} transfers leadership, {@code add} adds a member, and {@code snapshot} copies a disk.
  *   <li>{@code earlier}, {@code empty} and {@code original} restart on that copy, an empty disk, or the original.
  *   <li>{@code other} restarts on a copy of the next member's disk, and {@code restored} on a restored snapshot.
- *   <li>{@code resume} restarts without the file in which a member has recorded why it exits.
  *   <li>{@code deny} makes the files inaccessible for a while, and {@code cut} cuts or restores the network.
  *   <li>{@code late} delays the network after each start.
  *   <li>{@code auto-repair} and {@code replace-if-empty} toggle that flag.
@@ -40,9 +39,6 @@ public abstract class Operator<D> {
 
     /** A second cluster may acknowledge writes for this long after the real one can reach it. */
     protected static final Duration GRACE = Duration.ofSeconds(5);
-
-    /** The file that {@code resume} deletes, in the data directory. */
-    protected static final String FINDING = "member/kvorum/finding";
 
     private static final String AT_ONCE = "m1/0/m2/0/m3";
 
@@ -114,8 +110,6 @@ public abstract class Operator<D> {
     protected abstract D copyDisk(Host host);
 
     protected abstract void attach(Host host, D disk);
-
-    protected abstract void deleteFinding(Host host);
 
     /** As {@code snapshot save}. */
     protected abstract void saveSnapshot(Host host);
@@ -198,7 +192,6 @@ public abstract class Operator<D> {
             case "stop" -> targets.forEach(this::stop);
             case "start" -> startInOrder(targets);
             case "restart" -> restart(targets, () -> {});
-            case "resume" -> restart(targets, () -> targets.forEach(this::deleteFinding));
             case "earlier", "empty", "other", "restored", "original" ->
                 restart(words.contains("reboot") ? hosts : targets, () -> swapDisks(command, targets));
             case "auto-repair" -> restart(targets, () -> targets.forEach(host -> host.autoRepair ^= true));

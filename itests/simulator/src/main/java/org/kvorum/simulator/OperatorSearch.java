@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  *   <li>Nothing is quarantined, and no member is removed, except with {@code --replace-if-empty}.
  *   <li>The cluster is available if the oracle's is, or if a quorum has kept its disks.
  *   <li>If that flag has replaced a member or the disks have two histories, it may first need approvals.
- *   <li>If a majority had wrong disks and the logs do not overlap, the operator may first have to delete the findings.
+ *   <li>The operator has to delete findings only with {@code --auto-repair}, if a majority had wrong disks and the logs
+ *       do not overlap.
  *   <li>After a deliberate recovery, the cluster keeps serving beside one leftover member.
  * </ul>
  */
@@ -254,6 +255,9 @@ public final class OperatorSearch implements Search {
                             || cluster.hasLogBeyondTheLeader()
                     ? Optional.empty()
                     : Optional.of("approvals do not bring all members back");
+        }
+        if (isManual(sequence) && cluster.resumesWithoutFindings()) {
+            return Optional.of("the cluster is unavailable until the findings are deleted, which etcd does not have");
         }
         // --replace-if-empty gives up the disk that was missing. Between two histories, only an operator chooses.
         boolean excused = replaced || cluster.hasTwoHistories();

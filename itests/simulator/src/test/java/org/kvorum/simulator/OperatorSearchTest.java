@@ -41,6 +41,21 @@ final class OperatorSearchTest {
         assertThat(failuresInGrownClusters(mistake)).isEmpty();
     }
 
+    /** The leader of the empty cluster stops the first two members that return. Its log is shorter, or longer. */
+    @ParameterizedTest
+    @ValueSource(strings = {"few", "many"})
+    void volumesThatReturnOneByOneNeedNoOperator(String writes) {
+        var cluster = new OperatedCluster(1, true);
+        Stream.of("bootstrap kvorum manual", "empty all", "lead m3", "write " + writes)
+                .forEach(cluster::perform);
+
+        Stream.of("original m1", "original m2", "original m3").forEach(cluster::perform);
+
+        assertThat(cluster.isAvailable()).isTrue();
+        assertThat(cluster.kept()).containsAll(cluster.beforeWrongDisks());
+        assertThat(cluster.violation()).isEmpty();
+    }
+
     @Test
     void memberRestoredWithANewTokenGrowsBesideTheOldQuorum() {
         assertThat(failuresInGrownClusters("restore m1 beside-quorum new-token,write few,grow all"))

@@ -193,7 +193,7 @@ public final class MemberStart implements StartedMember {
                         loop(),
                         found,
                         this::initialMembers,
-                        this::failed);
+                        cause -> failed(cause, false));
                 // Also if the next call fails, the port is closed at the end.
                 state = new State.Recovering(host);
                 await(state, host.recover());
@@ -305,19 +305,24 @@ public final class MemberStart implements StartedMember {
                 "cannot open --data-dir " + config.dataDirectory() + ": " + FileFailure.text(cause), cause);
     }
 
-    private void failed(Throwable cause) {
+    private void failed(Throwable cause, boolean alone) {
         // The cluster may expect a member at this address under another ID.
         var found = cause instanceof RemovedException
                 ? Optional.of(new Corruption(
                         Corruption.Part.MEMBERSHIP, "the member in this data directory was removed from the cluster"))
                 : CorruptionClassifier.of(cause);
-        var recorded = found.filter(each -> each.part().isRecorded());
+        var finding = found.filter(each -> each.part().isRecorded());
+        // The leader may be the one with the wrong volume, and only a recovery would delete the file when it has gone.
+        // So a member tries again at its next start, as in etcd, unless it would then run a second cluster.
+        var recorded = finding.filter(any -> recovery != null || alone);
         recorded.ifPresent(findingFile()::write);
         if (recovery != null && found.isPresent()) {
             corruption = found.get();
             failure.accept(new RestartException(found.get()));
         } else {
-            failure.accept(recorded.<Throwable>map(findingFile()::refusal).orElse(cause));
+            failure.accept(recorded.<Throwable>map(findingFile()::refusal)
+                    .or(() -> finding.map(FindingFile::unrecorded))
+                    .orElse(cause));
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.Lifecycle;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
+import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.state.AutoCompactor;
@@ -51,6 +53,12 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
     private final CompletableFuture<Void> ready;
     private @Nullable AutoCompactor compactor;
 
+    /** Called once if the member fails. */
+    interface FailureListener {
+        /** Reports the cause, and whether the member knows no other voter, so that it could elect itself. */
+        void failed(Throwable cause, boolean alone);
+    }
+
     /**
      * Opens the data directory and starts the member. Without a log, it bootstraps the cluster in the settings; only
      * {@link MemberStart} checks that the member is new. Blocks while it reads the disk.
@@ -59,7 +67,7 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
      * @throws StartException if the member cannot start; all resources are then closed, and the caller may try again
      */
     public static RunningMember start(MemberParts parts, MemberSettings settings, Consumer<Throwable> failure) {
-        return start(parts, settings, null, null, failure);
+        return start(parts, settings, null, null, (cause, alone) -> failure.accept(cause));
     }
 
     /** Starts a member, with the extension that recovers it if it has one; see {@link Bootstrap#open}. */
@@ -68,20 +76,25 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
             MemberSettings settings,
             Extensions.@Nullable Opened recovery,
             @Nullable RecoveryOutcome identity,
-            Consumer<Throwable> failure) {
+            FailureListener failure) {
         var resources = new TrackingEnvironment(parts.environment());
+        var opened = new AtomicReference<@Nullable MemberData>();
+        var lifecycle = new Lifecycle(cause -> failure.failed(cause, isAlone(opened.get())));
         try {
-            return new RunningMember(new MemberAssembly(
-                    parts.with(resources),
-                    resources,
-                    new ServerSettings(settings),
-                    new Lifecycle(failure),
-                    recovery,
-                    identity));
+            var assembly = new MemberAssembly(
+                    parts.with(resources), resources, new ServerSettings(settings), lifecycle, recovery, identity);
+            opened.set(assembly.data);
+            return new RunningMember(assembly);
         } catch (RuntimeException | Error e) {
             resources.closeAll();
             throw e;
         }
+    }
+
+    private static boolean isAlone(@Nullable MemberData data) {
+        return data == null
+                || data.membership().members().stream()
+                        .allMatch(member -> member.learner() || member.id() == data.memberId());
     }
 
     private RunningMember(MemberAssembly parts) {
@@ -225,6 +238,11 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
     }
 
     @Override
+    public Optional<MemberFault> livenessFault() {
+        return parts.runtime.watchdog().livenessFault();
+    }
+
+    @Override
     public MemberStatus status() {
         return parts.reporter.status();
     }
@@ -233,11 +251,6 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
     public <T> CompletableFuture<T> admit(
             AdmissionRequest request, Caller caller, Supplier<CompletableFuture<T>> action) {
         return parts.dispatcher.admission().run(request, caller, false, permitted -> action.get());
-    }
-
-    @Override
-    public Optional<MemberFault> livenessFault() {
-        return parts.runtime.watchdog().livenessFault();
     }
 
     @Override

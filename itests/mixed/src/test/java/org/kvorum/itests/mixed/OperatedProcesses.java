@@ -296,14 +296,6 @@ final class OperatedProcesses extends Operator<Path> implements AutoCloseable {
         copy(disk, data(host));
     }
 
-    @Override
-    protected void deleteFinding(Host host) {
-        if (!host.autoRepair) {
-            assertThat(execute(List.of("rm", "-f", data(host).resolve(FINDING))))
-                    .isEmpty();
-        }
-    }
-
     private void copy(Path from, Path to) {
         // A running member may delete a file meanwhile.
         Waiting.until(

@@ -35,6 +35,7 @@ class OperatorOracleTest {
             "bootstrap grown,empty m1 reboot m2/0.3/m1/3/m3: m2 m3",
             "bootstrap grown,restored m1 reboot m1/3/m3/3/m2: m2 m3",
             "bootstrap kvorum,earlier m2 reboot m2/0/m3/10/m1: m1 m3",
+            "bootstrap kvorum,empty all,lead m3,original m1,original m2,original m3: m1 m2",
             "bootstrap grown,rebuild m1 new-token,write few: m1",
             "bootstrap pair,add m3,stop m2,start m3: m1 m3",
             "bootstrap grown,rebuild m1,wait 5: m1",
@@ -71,7 +72,7 @@ class OperatorOracleTest {
             return OperatorSearch.sequences(Long.getLong("kvorum.seed", 1), 4)
                     .map(sequence -> String.join(",", sequence))
                     .filter(text -> !text.contains("deny"))
-                    .map(text -> text.matches(NO_INTACT_QUORUM) ? text + ",original all,resume all" : text)
+                    .map(text -> text.matches(NO_INTACT_QUORUM) ? text + ",original all,restart all" : text)
                     .limit(count);
         } else if (selected != null) {
             return Stream.concat(SAMPLE.stream(), MORE.stream())

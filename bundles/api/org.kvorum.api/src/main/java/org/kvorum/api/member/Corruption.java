@@ -30,7 +30,7 @@ public record Corruption(Part part, String finding, boolean intact) {
         /** The member has run a cluster of its own, while a quorum of another history listed it. */
         SECOND_CLUSTER;
 
-        /** Returns whether only other members can show this, so that it must be recorded for the next start. */
+        /** Returns whether only other members can show this, so that the next start knows it only from a record. */
         public boolean isRecorded() {
             return this == HISTORY || this == ROLLBACK || this == SECOND_CLUSTER;
         }

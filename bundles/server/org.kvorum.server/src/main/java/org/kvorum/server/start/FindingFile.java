@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 public record FindingFile(Disk disk, ServerSettings options) {
     private static final Logger LOG = LoggerFactory.getLogger(FindingFile.class);
+    private static final String KEEP_OTHERS = "to keep the data of the other members, attach the right volume, or"
+            + " replace this member with 'member remove' and 'member add'. ";
 
     public Path path() {
         return options.ownDirectory().resolve("finding");
@@ -32,10 +34,18 @@ public record FindingFile(Disk disk, ServerSettings options) {
         return new StartException(
                 found.part(),
                 found.finding(),
-                "to keep the data of the other members, attach the right volume, or replace this member with 'member"
-                        + " remove' and 'member add'. Delete " + path()
+                KEEP_OTHERS + "Delete " + path()
                         + " only if this member has the right data, and the others have been stopped or have the same"
                         + " history again");
+    }
+
+    /** Returns the error of a member that exits because of a finding, but may start again. */
+    public static StartException unrecorded(Corruption found) {
+        return new StartException(
+                found.part(),
+                found.finding(),
+                KEEP_OTHERS + "If this member has the right data, attach the right volumes of the others, and start it"
+                        + " again");
     }
 
     /**
