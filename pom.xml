@@ -81,6 +81,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <kotlin.version>2.5.0</kotlin.version>
     <kotlin.logging.version>1.7.9</kotlin.logging.version>
+    <jna.version>5.19.1</jna.version>
     <nimbus.version>10.10</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
@@ -345,6 +346,11 @@
         <groupId>io.github.microutils</groupId>
         <artifactId>kotlin-logging</artifactId>
         <version>${kotlin.logging.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

@@ -287,6 +287,12 @@
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+      <!-- on the class path, and not for the resolver -->
+      <scope>provided</scope>
+    </dependency>
     <!-- "provided" hides them from the resolver: both fragments of BoringSSL have the same name and version -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -392,6 +398,12 @@
                 <!-- on ARM64, the launcher installs these instead of the fragments for x86-64 -->
                 <copy file="${io.netty:netty-transport-native-epoll:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
                 <copy file="${io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
+                <!-- for flock; unpacked, because a member may have no directory that is writable and executable -->
+                <copy file="${net.java.dev.jna:jna:jar}" tofile="${kvorum.home}/lib/jna.jar"/>
+                <unzip src="${kvorum.home}/lib/jna.jar" dest="${kvorum.home}/lib/jna">
+                  <regexpmapper from="linux-(.+)" to="\1"/>
+                  <patternset includes="**/linux-x86-64/*.so,**/linux-aarch64/*.so"/>
+                </unzip>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
                 <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
@@ -454,7 +466,7 @@
                   same jars
                 -->
                 <checksum algorithm="SHA-256" totalproperty="kvorum.build">
-                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/ctl/*.jar"/>
+                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/jna.jar,lib/ctl/*.jar"/>
                 </checksum>
                 <delete>
                   <fileset dir="${kvorum.home}" includes="**/*.SHA-256"/>

@@ -53,6 +53,7 @@ public final class Main {
     public static void main(String[] args) throws InterruptedException, IOException, ReflectiveOperationException {
         // allows the bundles to change the global state of the JVM
         System.setProperty("kvorum.standalone", "true");
+        locateJna();
         if (Boolean.getBoolean("kvorum.utl")) {
             try {
                 Distribution.in(home());
@@ -82,6 +83,15 @@ public final class Main {
         } else {
             start(reader, reader.read(List.of(args), System.getenv()), new NormalRun());
         }
+    }
+
+    /** By default, JNA would unpack its native library into the user's home directory, and run ldconfig. */
+    private static void locateJna() {
+        var architecture = System.getProperty("os.arch").replace("amd64", "x86-64");
+        var directory = home().resolve("lib/jna").resolve(architecture);
+        System.getProperties().putIfAbsent("jna.boot.library.path", directory.toString());
+        System.getProperties().putIfAbsent("jna.nounpack", "true");
+        System.getProperties().putIfAbsent("jna.platform.library.path", "");
     }
 
     /** Gives the process the name of the command that started it, for {@code ps -C} and {@code start-stop-daemon}. */

@@ -73,12 +73,43 @@ class OfflineToolTest {
         }
     }
 
-    /** bbolt's lock does not conflict with ours, so etcdutl cannot refuse as it does beside etcd. */
     @Test
-    void memberStopsWhenEtcdutlReplacesItsDatabaseAndLosesNothing() throws Exception {
+    void etcdutlCannotOpenAnyDatabaseOfARunningMember() throws Exception {
+        var flags = List.of("--snapshot-count=1", "--snapshot-catchup-entries=1");
+        try (var cluster = MixedCluster.found(directory, List.of(Kind.ETCD), kind -> flags)) {
+            for (int i = 0; i < 5; i++) {
+                etcdctl(cluster.first(Kind.ETCD), "put key " + i);
+            }
+            var member = cluster.join(Kind.KVORUM);
+            assertThat(member.logged("installed the received database")).isPositive();
+            requireLocked(member);
+            etcdctl(member, "defrag");
+            requireLocked(member);
+            member.kill();
+            member.setJavaOptions("-Dkvorum.isolated=true");
+            member.restart();
+            requireLocked(member);
+        }
+    }
+
+    private void requireLocked(MixedMember member) throws Exception {
+        var data = directory.resolve(member.name()).resolve("data");
+        assertThat(run(etcdutl, "defrag --timeout 200ms --data-dir " + data).code())
+                .as("the exit code of etcdutl")
+                .isNotZero();
+        assertThat(directory.resolve("errors")).content().contains("failed to open database", "timeout");
+        etcdctl(member, "put key value");
+    }
+
+    @Test
+    void memberWithoutFlockStopsWhenEtcdutlReplacesItsDatabaseAndLosesNothing() throws Exception {
         try (var cluster = MixedCluster.found(directory, List.of(Kind.KVORUM))) {
             var member = cluster.first(Kind.KVORUM);
             var data = directory.resolve(member.name()).resolve("data");
+            member.terminate();
+            member.setJavaOptions("-Djna.boot.library.name=missing -Djna.noclasspath=true");
+            member.restart();
+            assertThat(member.logged("flock is unavailable")).isPositive();
             etcdctl(member, "put before 1");
             // Nothing is left to commit afterwards.
             etcdctl(member, "defrag");

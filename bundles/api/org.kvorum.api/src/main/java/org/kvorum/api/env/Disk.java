@@ -80,4 +80,14 @@ public interface Disk {
      * @throws DiskLockedException if another process (or this one) holds it
      */
     AutoCloseable lock(Path file) throws IOException;
+
+    /**
+     * Like {@link #lock}, but also takes the lock of etcd's database and its tools, {@code flock}, where it is
+     * available.
+     *
+     * @param wait whether to wait, as etcd does, while only that lock is held
+     */
+    default AutoCloseable lockDatabase(Path file, boolean wait) throws IOException {
+        return lock(file);
+    }
 }

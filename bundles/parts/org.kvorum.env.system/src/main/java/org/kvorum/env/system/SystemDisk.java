@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.env.system;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -26,6 +27,8 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.text.PortableFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of the operating system.
@@ -33,10 +36,12 @@ import org.kvorum.text.PortableFiles;
  * <p>POSIX releases a process's lock on a file as soon as the process closes <em>any</em> of its handles of that file.
  * So the handles of a locked file stay open until the lock is released. On Windows, a lock belongs to its handle.
  *
- * <p>A lock does not keep another program from replacing the file, and bbolt's tools do not even see it. Writes to the
- * old file would then be lost, so its next sync fails.
+ * <p>A lock does not keep another program from replacing the file: {@link Flock} may be unavailable, and {@code etcdutl
+ * defrag} releases it before its rename. Writes to the old file would be lost, so its next sync fails.
  */
 final class SystemDisk implements Disk {
+    private static final Logger LOG = LoggerFactory.getLogger(SystemDisk.class);
+    private static final long LOCK_RETRY_MILLIS = 100;
 
     /**
      * The held locks, each as the handles to close when it is released. The key is the identity of the file, which does
@@ -222,7 +227,64 @@ final class SystemDisk implements Disk {
     }
 
     @Override
-    public AutoCloseable lock(Path file) throws IOException {
+    public Closeable lockDatabase(Path file, boolean wait) throws IOException {
+        var flock = flock(file, wait);
+        try {
+            var lock = lock(file);
+            return () -> {
+                try (flock) {
+                    lock.close();
+                }
+            };
+        } catch (DiskLockedException e) {
+            // On NFS and SMB, both kinds are the same, so one is enough. On SMB, flock would block our other handles.
+            flock.close();
+            return lock(file);
+        } catch (IOException | RuntimeException e) {
+            flock.close();
+            throw e;
+        }
+    }
+
+    private Closeable flock(Path file, boolean wait) throws IOException {
+        for (boolean first = true; ; first = false) {
+            // Never wait for a member. If it is in this process, closing another handle would even release its lock.
+            lock(file).close();
+            var identity = identity(file);
+            var flock = Flock.tryLock(file);
+            if (flock != null) {
+                boolean same = false;
+                try {
+                    // The last holder may have replaced the file.
+                    same = identity.equals(identity(file));
+                } finally {
+                    if (!same) {
+                        flock.close();
+                    }
+                }
+                if (same) {
+                    return flock;
+                }
+            }
+            if (!wait) {
+                throw new DiskLockedException(file);
+            }
+            if (first) {
+                LOG.atWarn()
+                        .addKeyValue("path", file.toString())
+                        .log("waiting for the database, which is locked by another process, such as etcdutl");
+            }
+            try {
+                Thread.sleep(LOCK_RETRY_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new DiskLockedException(file);
+            }
+        }
+    }
+
+    @Override
+    public Closeable lock(Path file) throws IOException {
         synchronized (locks) {
             if (exists(file) && locks.containsKey(identity(file))) {
                 throw new DiskLockedException(file);

@@ -20,10 +20,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.DiskLockedException;
@@ -219,6 +222,43 @@ final class SystemDiskTest {
             }
         }
         assertThat(system.getOpenFileDescriptorCount() - before).isLessThan(100);
+        lock.close();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void databaseHasBothLocksUntilItIsReleased() throws Exception {
+        var path = dir.resolve("db");
+        var lock = disk.lockDatabase(dir.resolve("received"), true);
+        disk.rename(dir.resolve("received"), path);
+        disk.openForReading(path).close();
+        assertThatThrownBy(() -> disk.lockDatabase(path, true)).isInstanceOf(DiskLockedException.class);
+        assertThat(lockedForAnotherProcess(path)).isTrue();
+        assertThat(Flock.tryLock(path)).isNull();
+        var child = new ProcessBuilder("cat").start();
+        try {
+            lock.close();
+            lock.close();
+            disk.lockDatabase(path, false).close();
+        } finally {
+            child.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void waitsForAToolAndThenLocksTheFileThatItHasWritten() throws Exception {
+        var path = Files.createFile(dir.resolve("db"));
+        var locking = new FutureTask<>(() -> disk.lockDatabase(path, true));
+        try (var tool = Flock.tryLock(path)) {
+            assertThat(tool).isNotNull();
+            assertThatThrownBy(() -> disk.lockDatabase(path, false)).isInstanceOf(DiskLockedException.class);
+            new Thread(locking).start();
+            assertThatThrownBy(() -> locking.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+            new SystemDisk().rename(Files.createFile(dir.resolve("copy")), path);
+        }
+        var lock = locking.get();
+        assertThat(Flock.tryLock(path)).isNull();
         lock.close();
     }
 

@@ -89,7 +89,7 @@ public final class BboltEngine implements DatabaseEngine {
             if (file.equals(place)) {
                 create(disk, options.directory());
             }
-            return openLocked(disk, file, place, checked, options, hints);
+            return openLocked(disk, disk.lockDatabase(file, true), file, place, checked, options, hints);
         } catch (DiskLockedException e) {
             throw new StorageException(
                     "cannot open the database " + file
@@ -114,14 +114,19 @@ public final class BboltEngine implements DatabaseEngine {
     }
 
     /**
-     * Locks a file and opens it.
+     * Opens a file, and takes over its lock.
      *
      * @param place the name of the file in messages
      */
     static DatabaseStore openLocked(
-            Disk disk, Path path, Path place, @Nullable CheckedFile checked, StoreOptions options, Hints hints)
+            Disk disk,
+            AutoCloseable lock,
+            Path path,
+            Path place,
+            @Nullable CheckedFile checked,
+            StoreOptions options,
+            Hints hints)
             throws IOException {
-        var lock = disk.lock(path);
         @Nullable DiskFile file = null;
         @Nullable DatabaseStore store = null;
         try {

@@ -75,7 +75,7 @@ public final class BboltFormat implements SnapshotFormat {
         if (!disk.exists(file)) {
             throw new NoSuchFileException(file.toString());
         }
-        return BboltEngine.openLocked(
-                disk, file, file, null, new StoreOptions(file, cacheBytesMax, false), hints.unread());
+        var options = new StoreOptions(file, cacheBytesMax, false);
+        return BboltEngine.openLocked(disk, disk.lockDatabase(file, false), file, file, null, options, hints.unread());
     }
 }

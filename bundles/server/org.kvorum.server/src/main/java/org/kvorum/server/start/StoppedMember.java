@@ -59,6 +59,13 @@ public final class StoppedMember implements AutoCloseable {
             resources.track(disk.lock(lockFile(options)));
         }
         try {
+            var database = EngineStores.databaseOfEtcd(options.ownDirectory());
+            if (disk.exists(database)) {
+                // Opening the store would wait for a tool of etcd without a timeout.
+                var probe = new TrackingEnvironment(parts.environment());
+                probe.track(disk.lockDatabase(database, false));
+                probe.closeAll();
+            }
             ExistingFiles.sync(disk, options);
         } catch (IOException e) {
             resources.closeAll();
@@ -67,8 +74,7 @@ public final class StoppedMember implements AutoCloseable {
     }
 
     /**
-     * Throws {@link DiskLockedException} if a member runs on a data directory. An etcd shows only by the lock on its
-     * log: Java does not see the kind of lock that it has on its database.
+     * Throws {@link DiskLockedException} if a member runs on a data directory. An etcd shows by the lock on its log.
      *
      * @throws UnsupportedFormatException if the directory has a newer format
      */

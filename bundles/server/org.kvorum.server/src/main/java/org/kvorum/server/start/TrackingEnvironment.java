@@ -147,7 +147,15 @@ public final class TrackingEnvironment implements Environment {
 
         @Override
         public AutoCloseable lock(Path file) throws IOException {
-            var lock = disk.lock(file);
+            return keep(disk.lock(file));
+        }
+
+        @Override
+        public AutoCloseable lockDatabase(Path file, boolean wait) throws IOException {
+            return keep(disk.lockDatabase(file, wait));
+        }
+
+        private AutoCloseable keep(AutoCloseable lock) {
             synchronized (open) {
                 locks.add(lock);
             }
