@@ -5,6 +5,7 @@ import static org.kvorum.bytes.wire.WireReader.BYTES;
 
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.Backing;
+import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.bytes.wire.WireReader;
 
@@ -39,9 +40,9 @@ public final class RequestBytes {
      */
     public static long of(String method, Bytes message) {
         if (method.startsWith("v3lockpb.") || method.startsWith("v3electionpb.")) {
-            return WAITER_BYTES + (long) NAME_COPIES * Backing.array(message).length;
+            return WAITER_BYTES + NAME_COPIES * HeapArrays.bytes(Backing.array(message).length);
         }
-        return Backing.array(message).length + ELEMENT_BYTES * elements(method, message);
+        return HeapArrays.bytes(Backing.array(message).length) + ELEMENT_BYTES * elements(method, message);
     }
 
     private static long elements(String method, Bytes message) {

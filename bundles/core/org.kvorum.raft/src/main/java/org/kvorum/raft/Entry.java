@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.Backing;
+import org.kvorum.bytes.wire.HeapArrays;
 
 /**
  * One entry of the replicated log ({@code raftpb.Entry}).
@@ -42,6 +43,11 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
     /** Estimates the memory that the entry needs. */
     public long heapBytes() {
         return (long) OBJECT_BYTES + data.length();
+    }
+
+    /** Like {@link #heapBytes()}, but with the space that a large array wastes, which flow control does not count. */
+    public long retainedBytes() {
+        return OBJECT_BYTES + HeapArrays.bytes(data.length());
     }
 
     /** Estimates the memory that the entries need. */

@@ -88,9 +88,9 @@ public final class MemoryLog {
         for (int i = skipped; i < appended.size(); i++) {
             var entry = appended.get(i);
             entries.add(entry);
-            bytes += entry.heapBytes();
+            bytes += entry.retainedBytes();
             while (bytesMax < bytes
-                    && bytesMax <= bytes - entries.get(firstInMemory()).heapBytes()) {
+                    && bytesMax <= bytes - entries.get(firstInMemory()).retainedBytes()) {
                 evicted.add(entries.get(firstInMemory()));
                 dropBefore(firstInMemory() + 1);
             }
@@ -116,7 +116,7 @@ public final class MemoryLog {
     private long bytesOf(long low, long high) {
         long sum = 0;
         for (long index = low; index < high; index++) {
-            sum += entries.get(index).heapBytes();
+            sum += entries.get(index).retainedBytes();
         }
         return sum;
     }

@@ -28,6 +28,16 @@ class MemoryLogTest {
     }
 
     @Test
+    void largeEntryCountsAsARegion() {
+        var limited = new MemoryLog(4 << 20);
+        var data = Bytes.wrap(new byte[530_000]);
+        for (int index = 1; index <= 10; index++) {
+            limited.append(List.of(Entry.normal(1, index, data)));
+        }
+        assertThat(limited.firstInMemory()).isEqualTo(7);
+    }
+
+    @Test
     void newLogBeginsAtOne() {
         var empty = new MemoryLog();
         assertThat(empty.firstIndex()).isEqualTo(1);

@@ -24,7 +24,7 @@ final class IndexBranch extends IndexNode {
     static IndexBranch over(long edit, IndexNode left, byte[] between, IndexNode right) {
         var branch = new IndexBranch(
                 edit,
-                new byte[][] {between, between},
+                new byte[][] {NO_KEY, between},
                 new IndexNode[] {left, right},
                 new int[] {left.live, right.live},
                 2,
@@ -153,6 +153,7 @@ final class IndexBranch extends IndexNode {
         System.arraycopy(from, at + 1, from, at, size - at);
         System.arraycopy(children, at + 1, children, at, size - at);
         System.arraycopy(lives, at + 1, lives, at, size - at);
+        from[0] = NO_KEY;
         from[size] = null;
         children[size] = null;
         removeHead(at);
@@ -175,6 +176,7 @@ final class IndexBranch extends IndexNode {
                 size - at,
                 liveRight,
                 bytesRight);
+        split.from[0] = NO_KEY;
         split.createHeads(room - at);
         from = Arrays.copyOf(from, at);
         children = Arrays.copyOf(children, at);

@@ -24,6 +24,8 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     /** The maximum number of children of a branch, and of entries in a leaf. */
     static final int FANOUT = 64;
 
+    static final byte[] NO_KEY = {};
+
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private static final int[] NO_HEADS = {};
@@ -43,8 +45,8 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     /** The length of a prefix that all keys share; the keys may have more in common. */
     private int prefix;
 
-    /** A key with the common prefix. It may have been removed from the node since. */
-    private byte[] sample = Backing.array(Bytes.EMPTY);
+    /** A key with the common prefix. Never a removed one, whose memory is no longer counted. */
+    private byte[] sample = NO_KEY;
 
     /** The heads of the keys: the four bytes after the prefix, as numbers in the same order. */
     private int[] heads;
@@ -168,6 +170,8 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
 
     final void removeHead(int at) {
         System.arraycopy(heads, at + 1, heads, at, size - at);
+        sample = lowest() < size ? keyAt(lowest()) : NO_KEY;
+        prefix = Math.min(prefix, sample.length);
     }
 
     /** Computes the prefix and all heads. */

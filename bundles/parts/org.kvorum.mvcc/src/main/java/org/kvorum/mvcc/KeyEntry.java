@@ -4,6 +4,7 @@ package org.kvorum.mvcc;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.HeapArrays;
 
 /**
  * A key in the index, with its changes. The same entry belongs to several published versions of the index: a put may
@@ -86,7 +87,7 @@ abstract sealed class KeyEntry permits KeyState, KeyHistory, DeletedKey {
 
     /** Estimates the heap size of the entry. */
     long bytes() {
-        return BYTES + ARRAY_HEADER_BYTES + ((key.length + 7L) & ~7);
+        return BYTES + ARRAY_HEADER_BYTES + HeapArrays.bytes((key.length + 7L) & ~7);
     }
 
     /**

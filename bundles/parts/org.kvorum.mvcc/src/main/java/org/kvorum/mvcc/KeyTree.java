@@ -3,6 +3,7 @@ package org.kvorum.mvcc;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.HeapArrays;
 
 /**
  * The writer's side of the index: a B+tree with immutable published versions (copy-on-write). Nodes created since the
@@ -37,7 +38,7 @@ final class KeyTree {
     }
 
     private static long excess(KeyEntry entry) {
-        return entry.isLive() ? Math.max(0, entry.key().length - SHORT_KEY_BYTES) : 0;
+        return entry.isLive() ? Math.max(0, HeapArrays.bytes(entry.key().length) - SHORT_KEY_BYTES) : 0;
     }
 
     /** Returns the root with all changes so far. Later changes may modify it. */
@@ -190,7 +191,14 @@ final class KeyTree {
         branch.recount(at, bytesBefore);
         if (child.size == 0) {
             branch.remove(at);
-        } else if (child.size < FANOUT / 4) {
+            return;
+        }
+        if (0 < at && key.equals(Bytes.wrap(branch.from[at]))) {
+            // The key may be large, and is no longer counted.
+            branch.from[at] = firstKey(child);
+            branch.createHeads(branch.from.length);
+        }
+        if (child.size < FANOUT / 4) {
             join(branch, at);
         }
     }

@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.HeapArrays;
 
 /**
  * The numbers of keys in ranges at old revisions. Each page of a read reports how many keys remain, but the index knows
@@ -31,7 +32,7 @@ final class RangeCounts {
 
     private record Start(long revision, Bytes end, Bytes key) {
         long bytes() {
-            return (long) ENTRY_BYTES + end.length() + key.length();
+            return ENTRY_BYTES + HeapArrays.bytes(end.length()) + HeapArrays.bytes(key.length());
         }
     }
 

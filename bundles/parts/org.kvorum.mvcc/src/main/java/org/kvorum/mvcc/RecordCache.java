@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.HeapArrays;
 
 /**
  * A cache of recently written or read records. Its ring is indexed by revision, so a record replaces the one that was
@@ -53,7 +54,7 @@ final class RecordCache {
     }
 
     void put(long main, int sub, Bytes record) {
-        var slot = new Slot(main, sub, record.length() + OVERHEAD, record);
+        var slot = new Slot(main, sub, (int) HeapArrays.bytes(record.length()) + OVERHEAD, record);
         if (slot.size() > bytesMax / 8) {
             return;
         }

@@ -14,6 +14,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.CorruptStoreException;
@@ -54,6 +55,9 @@ final class Restorer {
     private final long finished;
     private long newest = 1;
     private long readBytes;
+
+    /** What the keys are charged for, but may not need. It is no reason to refuse a start. */
+    private long gapBytes;
 
     private Restorer(StoreView view, long bytesMax) {
         this.view = view;
@@ -147,6 +151,7 @@ final class Restorer {
     private void add(@Nullable KeyEntry entry, long lease) {
         if (entry != null) {
             tree.insert(entry);
+            gapBytes += HeapArrays.gapBytes(entry.key().length);
             if (lease != 0) {
                 attached.put(entry.keyBytes(), lease);
             }
@@ -187,7 +192,7 @@ final class Restorer {
                         RevisionKey.decode(cursor.key().unsafeView()), RecordCodec.header(record), record.length());
                 batch.add(found);
                 readBytes += record.length();
-                keyBytes += found.key.length;
+                keyBytes += HeapArrays.bytes(found.key.length);
                 // The limit is checked after each batch, whose keys must not fill the heap before.
                 if (batch.size() == BATCH || bytesMax / 32 <= keyBytes) {
                     addAll(batch);
@@ -222,7 +227,7 @@ final class Restorer {
     }
 
     private void requireSpace() {
-        if (bytesMax < allocatedBytes()) {
+        if (bytesMax < allocatedBytes() - gapBytes) {
             throw new StorageException("the key index does not fit into the heap: it exceeded the available "
                     + bytesMax / MIB + " MiB; restart the member, and if that fails, "
                     + MemoryBudget.advice(estimateBytes()));
@@ -257,6 +262,7 @@ final class Restorer {
     private void add(Found found) {
         var key = Bytes.wrap(found.key);
         var entry = tree.root().find(key);
+        gapBytes += entry == null ? HeapArrays.gapBytes(found.key.length) : 0;
         tree.add(
                 entry,
                 found.tombstone

@@ -124,12 +124,12 @@ final class IndexBytesTest {
         var key = "k".repeat(100_000);
         bench.store.put(Bench.putOf(key, ""));
         bench.store.publish();
-        assertThat(bench.store.indexBytes()).isBetween(100_000L, 101_000L);
+        assertThat(bench.store.indexBytes()).isBetween(110_000L, 111_000L);
         assertThat(bench.store.batchBytes(0)).isZero();
-        assertThat(bench.store.batchBytes(128)).isBetween(299_000L, 301_000L);
+        assertThat(bench.store.batchBytes(128)).isBetween(330_000L, 332_000L);
         bench.store.deleteKeys(List.of(Bench.bytes(key)));
         bench.store.publish();
-        assertThat(bench.store.indexBytes()).isBetween(100_000L, 101_000L);
+        assertThat(bench.store.indexBytes()).isBetween(110_000L, 111_000L);
         assertThat(bench.store.batchBytes(128)).isZero();
     }
 
@@ -152,6 +152,20 @@ final class IndexBytesTest {
         assertThat(kept).allSatisfy(rows -> assertThat(((RangeResult.Rows) rows).kvs())
                 .isInstanceOf(StoredPairs.class)
                 .hasSize(keys));
+    }
+
+    @Test
+    void startCountsWholeRegionsButNoGaps() {
+        var bench = new Bench();
+        bench.store.put(Bench.putOf("a".repeat(520_000), ""));
+        bench.store.put(Bench.putOf("b".repeat(530_000), ""));
+        bench.store.publish();
+        var unused = bench.backend.commit();
+        try (var view = bench.backend.view()) {
+            assertThat(Restorer.restore(view, 1_600_000).tree().bytes()).isGreaterThan(2_000_000);
+            assertThatThrownBy(() -> Restorer.restore(view, 1_500_000))
+                    .hasMessageContaining("does not fit into the heap");
+        }
     }
 
     @Test

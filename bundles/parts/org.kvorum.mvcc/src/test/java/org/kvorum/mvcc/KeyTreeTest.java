@@ -3,7 +3,9 @@ package org.kvorum.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -53,6 +55,33 @@ final class KeyTreeTest {
     @Tag("full")
     void largeTreeAndSortedMapNeverDiffer(Keys keys) {
         compare(keys, 60_000);
+    }
+
+    /** Its memory is no longer counted, and it may have a megabyte. */
+    @ParameterizedTest
+    @EnumSource
+    void removedKeyIsNotRetained(Keys keys) {
+        var random = new Random(1);
+        var tree = new KeyTree();
+        var removed = new ArrayList<WeakReference<byte[]>>();
+        for (int step = 1; step <= 60_000; step++) {
+            toggle(tree, keys.next(random), step < 30_000, removed);
+        }
+        System.gc();
+        assertThat(removed).isNotEmpty();
+        assertThat(removed.stream().filter(key -> !key.refersTo(null)).count()).isZero();
+        // This also keeps the tree reachable.
+        assertThat(tree.bytes()).isNotNegative();
+    }
+
+    private static void toggle(KeyTree tree, Bytes key, boolean grows, List<WeakReference<byte[]>> removed) {
+        var entry = tree.freeze().find(key);
+        if (entry != null) {
+            removed.add(new WeakReference<>(entry.key()));
+            tree.remove(key);
+        } else if (grows && !key.isEmpty()) {
+            tree.insert(KeyState.of(key.toByteArray(), 1, 0, false, 0, 1, 1));
+        }
     }
 
     private void compare(Keys keys, int steps) {

@@ -48,7 +48,11 @@ record BackendState(Buffer active, @Nullable Buffer flushing, EngineView engine,
         return sizes.allocatedBytes(keyBytes());
     }
 
-    long keyBytes() {
+    long pendingBytes() {
+        return active.pendingBytes() + (flushing == null ? 0 : flushing.pendingBytes());
+    }
+
+    private long keyBytes() {
         return active.keyBytes() + (flushing == null ? 0 : flushing.keyBytes());
     }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.Backing;
+import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.spi.storage.Bucket;
 
 /**
@@ -42,6 +43,7 @@ final class BucketBuffer {
     private final AtomicInteger size = new AtomicInteger();
     private volatile @Nullable ConcurrentNavigableMap<Bytes, Version> versions;
     private long bytesInRun;
+    private long wastedBytes;
 
     BucketBuffer(Bucket bucket, int capacity) {
         this.bucket = bucket;
@@ -66,6 +68,12 @@ final class BucketBuffer {
     long bytesInRun() {
         size.getAcquire();
         return bytesInRun;
+    }
+
+    /** Returns how much more heap than their length the run's values take; may lag behind the writer. */
+    long wastedBytes() {
+        size.getAcquire();
+        return wastedBytes;
     }
 
     /** Writes a record, or deletes it if the value is {@link #DELETED}. */
@@ -139,6 +147,7 @@ final class BucketBuffer {
         arrays.sequences[length] = sequence;
         if (!isDeleted(value)) {
             bytesInRun += SizeEstimate.recordBytes(key.length(), value.length());
+            wastedBytes += HeapArrays.bytes(value.length()) - value.length();
         }
         size.setRelease(length + 1);
     }

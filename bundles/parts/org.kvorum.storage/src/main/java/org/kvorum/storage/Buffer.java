@@ -143,6 +143,12 @@ final class Buffer {
         return keys == null ? 0 : keys.size();
     }
 
+    /** Like {@link #keyBytes}, but with the heap that large values waste. */
+    long pendingBytes() {
+        var keys = find(Bucket.KEY);
+        return keyBytes() + (keys == null ? 0 : keys.wastedBytes());
+    }
+
     /** Returns by how many bytes {@link Bucket#KEY} grows, as etcd counts them. */
     long keyBytes() {
         var keys = find(Bucket.KEY);

@@ -168,7 +168,7 @@ public final class BufferedBackend implements Backend {
 
     @Override
     public long pendingBytes() {
-        return buffers.state().keyBytes();
+        return buffers.state().pendingBytes();
     }
 
     @Override

@@ -35,6 +35,13 @@ final class BufferedBackendTest {
     private BufferedBackend backend = new BufferedBackend(store, true, OPTIONS, loop);
 
     @Test
+    void largeValueCountsAsARegionInTheBufferButNotInTheQuota() {
+        put(1, "v".repeat(530_000));
+        assertThat(backend.pendingBytes()).isGreaterThan(1_000_000);
+        assertThat(backend.sizeInUseBytes()).isLessThan(800_000);
+    }
+
+    @Test
     void writeIsSeenAtOnceAndReachesTheEngineWithTheCommit() {
         put(1, "one");
         assertThat(get(1)).isEqualTo("one");

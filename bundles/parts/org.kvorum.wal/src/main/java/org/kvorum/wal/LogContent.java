@@ -129,7 +129,7 @@ final class LogContent {
         }
         // Entries of a new leader replace uncommitted ones.
         count = Math.toIntExact(place + 1);
-        bytesLeft -= entry.heapBytes();
+        bytesLeft -= entry.retainedBytes();
         if (bytesLeft < 0) {
             entries.clear();
         } else {

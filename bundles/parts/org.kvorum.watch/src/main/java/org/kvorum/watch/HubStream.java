@@ -18,6 +18,7 @@ import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.concurrent.Cancellable;
 
 /** The watchers of one stream. Public methods only enqueue tasks; all other methods run on the hub's loop. */
@@ -121,7 +122,9 @@ final class HubStream implements WatchStream {
     }
 
     static long bytes(KeyRange range) {
-        return (long) WATCHER_BYTES + range.key().length() + range.rangeEnd().length();
+        return WATCHER_BYTES
+                + HeapArrays.bytes(range.key().length())
+                + HeapArrays.bytes(range.rangeEnd().length());
     }
 
     /**

@@ -3,6 +3,7 @@ package org.kvorum.storage.memory;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.HeapArrays;
 
 /**
  * The changes of one batch. It changes its own nodes in place and copies all others first, so that earlier roots stay
@@ -62,10 +63,10 @@ final class Edit {
         if (mine.leaf) {
             int index = mine.find(search);
             if (index >= 0) {
-                bytesAdded += value.length - mine.value(index).length;
+                bytesAdded += HeapArrays.bytes(value.length) - HeapArrays.bytes(mine.value(index).length);
                 mine.slots[index] = value;
             } else {
-                bytesAdded += key.length + value.length + RECORD_OVERHEAD;
+                bytesAdded += HeapArrays.bytes(key.length) + HeapArrays.bytes(value.length) + RECORD_OVERHEAD;
                 insertSlot(mine, -1 - index, key, value);
             }
             return mine;
@@ -102,7 +103,9 @@ final class Edit {
         var mine = own(node);
         if (mine.leaf) {
             int index = mine.find(key);
-            bytesAdded -= mine.keys[index].length + mine.value(index).length + RECORD_OVERHEAD;
+            bytesAdded -= HeapArrays.bytes(mine.keys[index].length)
+                    + HeapArrays.bytes(mine.value(index).length)
+                    + RECORD_OVERHEAD;
             mine.remove(index);
             return mine;
         }

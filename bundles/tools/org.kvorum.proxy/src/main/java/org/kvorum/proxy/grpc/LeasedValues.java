@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.concurrent.Ticker;
 
 /** The values that a proxy keeps while it owns their leasing keys. Not thread-safe. */
@@ -53,15 +54,15 @@ final class LeasedValues {
 
         /** Keeps the response for a reader, if there is memory for it. */
         void keep(ClientMetadata identity, Bytes reply) {
-            boolean fits = bytes - response.length() + reply.length() <= BYTES_MAX;
-            bytes -= response.length();
+            boolean fits = bytes - HeapArrays.bytes(response.length()) + HeapArrays.bytes(reply.length()) <= BYTES_MAX;
+            bytes -= HeapArrays.bytes(response.length());
             reader = fits ? identity : null;
             response = fits ? reply : Bytes.EMPTY;
-            bytes += response.length();
+            bytes += HeapArrays.bytes(response.length());
         }
 
         void forget() {
-            bytes -= response.length();
+            bytes -= HeapArrays.bytes(response.length());
             reader = null;
             response = Bytes.EMPTY;
             changes++;
@@ -80,7 +81,7 @@ final class LeasedValues {
         return paused || (bytes >= BYTES_MAX && !keys.containsKey(key))
                 ? null
                 : keys.computeIfAbsent(key.compact(), missing -> {
-                    bytes += KEY_OVERHEAD_BYTES + key.length();
+                    bytes += KEY_OVERHEAD_BYTES + HeapArrays.bytes(key.length());
                     return new Held();
                 });
     }
@@ -108,7 +109,7 @@ final class LeasedValues {
             held.owned = 0;
             if (held.writers == 0) {
                 keys.remove(key);
-                bytes -= KEY_OVERHEAD_BYTES + key.length();
+                bytes -= KEY_OVERHEAD_BYTES + HeapArrays.bytes(key.length());
             }
         }
     }

@@ -56,6 +56,7 @@ final class Fixture implements AutoCloseable {
 
     private final Map<String, MemberProcess> processes = new LinkedHashMap<>();
     private final AtomicLong probes = new AtomicLong();
+    private String javaOptions = JAVA_OPTIONS;
     private Map<String, String> variables = Map.of("KVORUM_JAVA_OPTS", JAVA_OPTIONS);
     private boolean countsSteps;
     private boolean reusable;
@@ -70,6 +71,13 @@ final class Fixture implements AutoCloseable {
         commonFlags.add("--storage-engine=" + engine);
         commonFlags.add(
                 MemberProcess.install("parts/org.kvorum.storage.rocksdb", directory.resolve("plugins/rocksdb.jar")));
+    }
+
+    /** Gives all processes from now on what the launcher chooses in a container of 512 MiB. */
+    void use512MiB() {
+        javaOptions = ShortLived.JAVA_OPTIONS + " -Xmx322m -XX:MaxDirectMemorySize=192m -Dio.netty.maxDirectMemory="
+                + (64 << 20);
+        variables = Map.of("KVORUM_JAVA_OPTS", javaOptions);
     }
 
     /** Starts the member with {@link StepsAgent} from now on. */
@@ -190,7 +198,7 @@ final class Fixture implements AutoCloseable {
 
     private MemberProcess process(String name, List<String> flags) throws IOException {
         var process = new MemberProcess(Files.createDirectories(directory.resolve("run/" + name)), flags);
-        process.setVariables(Map.of("KVORUM_JAVA_OPTS", JAVA_OPTIONS));
+        process.setVariables(Map.of("KVORUM_JAVA_OPTS", javaOptions));
         processes.put(name, process);
         return process;
     }

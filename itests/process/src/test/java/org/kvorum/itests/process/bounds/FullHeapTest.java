@@ -27,11 +27,26 @@ import org.kvorum.proto.etcdserverpb.TxnRequest;
 
 /**
  * Fills the heap up to {@code NOSPACE} and removes all keys. Then the member restarts, sends a snapshot to a member
- * that still has the keys, compacts, and accepts writes again. {@code -Dkvorum.cases=REGEX} selects other cases.
+ * that still has the keys, compacts, and accepts writes again. The cases {@code 512/…} have the heap of a container of
+ * 512 MiB, where data has a much larger share, and arrays of all sizes; they have one member.
+ * {@code -Dkvorum.cases=REGEX} selects other cases.
  */
 @Tag("full")
 @Order(4) // it takes a minute on one thread
 final class FullHeapTest {
+    private static final String CASES = System.getProperty("kvorum.cases", "bbolt/short/prefix|512/bbolt/keys/530000");
+
+    /** Up to the request limit, and around a third, a half and the whole of a region of G1. */
+    private static final List<Integer> SIZES =
+            List.of(16, 1000, 30_000, 350_000, 520_000, 530_000, 1_050_000, 1_565_000);
+
+    /** What has the size. */
+    private enum Part {
+        KEYS,
+        LEASED,
+        VALUES
+    }
+
     private enum Keys {
         SHORT,
         LONG,
@@ -53,9 +68,25 @@ final class FullHeapTest {
             for (var keys : Keys.values()) {
                 for (var removal : Removal.values()) {
                     var name = String.join("/", engine, Search.name(keys), Search.name(removal));
-                    if ((removal != Removal.REVOCATION || keys == Keys.LEASED)
-                            && name.matches(System.getProperty("kvorum.cases", "bbolt/short/prefix"))) {
+                    if ((removal != Removal.REVOCATION || keys == Keys.LEASED) && name.matches(CASES)) {
                         var operation = new Operation(name, (fixture, unused) -> fillAndEmpty(fixture, keys, removal));
+                        tests.add(DynamicTest.dynamicTest(name, () -> run(directory, engine, operation)));
+                    }
+                }
+            }
+        }
+        for (var part : Part.values()) {
+            var engines =
+                    switch (part) {
+                        case KEYS -> Search.ENGINES;
+                        case LEASED -> List.of("bbolt");
+                        case VALUES -> List.of("memory");
+                    };
+            for (var engine : engines) {
+                for (int size : SIZES) {
+                    var name = "512/" + engine + "/" + Search.name(part) + "/" + size;
+                    if (name.matches(CASES)) {
+                        var operation = new Operation(name, (fixture, unused) -> fillAndRestart(fixture, part, size));
                         tests.add(DynamicTest.dynamicTest(name, () -> run(directory, engine, operation)));
                     }
                 }
@@ -68,6 +99,9 @@ final class FullHeapTest {
         var oneKey = new Data(Shape.LARGE, 1, 1);
         try (var fixture =
                 new Fixture(directory, engine, oneKey, "--snapshot-count=100", "--snapshot-catchup-entries=1")) {
+            if (operation.name().startsWith("512/")) {
+                fixture.use512MiB();
+            }
             var test = new Search.Case(operation.name(), operation, Consumers.FAST);
             System.out.println(test.name() + ": " + fixture.run(test));
         }
@@ -114,6 +148,26 @@ final class FullHeapTest {
         fixture.await("the snapshot", () -> Fixture.count(ports[0]) == 0);
         assertThat(learner.log()).anyMatch(line -> line.contains("applying snapshot"));
 
+        compactAndDisarm(fixture, revision);
+        return count + " keys";
+    }
+
+    private static String fillAndRestart(Fixture fixture, Part part, int size) throws Exception {
+        fill(fixture, part, ByteString.copyFrom(new byte[size]));
+        long count = Fixture.count(fixture.port());
+        fixture.crash();
+        assertThat(Fixture.count(fixture.port())).isEqualTo(count);
+        fixture.deleteAll();
+        fixture.crash();
+        assertThat(Fixture.count(fixture.port())).isZero();
+        // As in etcd, a compaction keeps the keys that its own revision has deleted.
+        var probe = ByteString.copyFromUtf8("probe");
+        fixture.call(ApiMethod.DELETE_RANGE, DeleteRangeRequest.newBuilder().setKey(probe));
+        compactAndDisarm(fixture, fixture.revision());
+        return count + " keys";
+    }
+
+    private static void compactAndDisarm(Fixture fixture, long revision) throws IOException {
         fixture.call(
                 ApiMethod.COMPACT,
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true));
@@ -126,7 +180,30 @@ final class FullHeapTest {
                             .setMemberID(alarm.getMemberID())
                             .setAlarm(alarm.getAlarm()));
         }
-        return count + " keys";
+    }
+
+    /** Small keys follow the large arrays, so that those do not lie next to each other in the heap. */
+    private static void fill(Fixture fixture, Part part, ByteString array) throws IOException {
+        int large = Math.max(1, 100_000 / array.size());
+        try (var client = new Grpc(fixture.port())) {
+            for (long first = 0; ; first += Data.TXN_OPERATIONS_MAX) {
+                var request = TxnRequest.newBuilder();
+                for (int i = 0; i < Data.TXN_OPERATIONS_MAX; i++) {
+                    var content = i < large ? array : ByteString.EMPTY;
+                    request.addSuccessBuilder()
+                            .getRequestPutBuilder()
+                            .setKey(
+                                    part == Part.VALUES
+                                            ? key(first + i)
+                                            : key(first + i).concat(content))
+                            .setValue(part == Part.VALUES ? content : ByteString.EMPTY)
+                            .setLease(part == Part.LEASED ? Data.LEASE : 0);
+                }
+                client.call(ApiMethod.TXN, request);
+            }
+        } catch (Responses.Refusal full) {
+            assertThat(full).hasMessageContaining("database space exceeded");
+        }
     }
 
     private static void fill(Fixture fixture, Keys keys) throws IOException {

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.kvorum.bytes.Bytes;
+
+final class RequestBytesTest {
+    @Test
+    void largeRequestTakesWholeRegions() {
+        var large = Bytes.wrap(new byte[530_000]);
+        assertThat(RequestBytes.of("etcdserverpb.KV/Put", large)).isGreaterThan(1_000_000);
+        assertThat(RequestBytes.of("v3lockpb.Lock/Lock", large)).isGreaterThan(5 << 20);
+    }
+}
