@@ -72,7 +72,8 @@ final class StateAssembly {
                 permissions::watchRefusal);
         hub = resources.track(parts.watches()
                 .open(store, watchOptions, environment, runtime.loops().watch()));
-        quota = new Quota(backend, options::quotaBytes, new HeapUse(memory));
+        quota = new Quota(
+                backend, options::quotaBytes, new HeapUse(memory), () -> store.revision() == store.compactRevision());
         space = resources.track(new SpaceMonitor(runtime, quota, store));
         times = new RequestTimes(
                 LoggerFactory.getLogger(RequestTimes.class),

@@ -28,7 +28,7 @@ record EndpointProbe(
         Optional<Observation> observation,
         Optional<Scrape> scrape,
         Optional<ClusterObservations.Failure> failure) {
-    /** Fails if the member is corrupt or stalled. Needs no user. */
+    /** Fails if the member is corrupt or deadlocked. Needs no user. */
     private static final String HEALTH = "/health?serializable=true&exclude=NOSPACE";
 
     private record Inspected(Inspection inspection, ClockOffset clock) {}

@@ -2,6 +2,7 @@
 package org.kvorum.server.apply;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.command.Command;
@@ -17,17 +18,28 @@ import org.kvorum.server.settings.HeapUse;
  * @param backend the backend whose size is limited
  * @param bytesMax returns the current limit in bytes; negative for no limit
  * @param heap the heap use of the data and its limit
+ * @param compacted returns whether the current revision is compacted
  */
-public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap) {
+public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap, BooleanSupplier compacted) {
     /** The cost of a key in addition to its bytes. */
     private static final long KEY_OVERHEAD_BYTES = 256;
 
     private static final long LEASE_BYTES = 64;
 
+    private static final long SMALL_BYTES = 4096;
+
     /** Returns whether there is space for the command. */
     public boolean admits(Command command) {
         long cost = cost(command);
-        return cost == 0 || (hasSpace(cost) && heap.hasSpace());
+        return cost == 0 || (hasSpace(cost) && (heap.hasSpace() || enablesCompaction(command, cost)));
+    }
+
+    /**
+     * A compaction keeps the keys that its own revision has deleted. If these fill the heap, only a new revision lets
+     * the next compaction free them.
+     */
+    private boolean enablesCompaction(Command command, long cost) {
+        return command instanceof PutRequest && cost <= SMALL_BYTES && compacted.getAsBoolean();
     }
 
     /** Returns a message for operators: which limit is reached, and how to continue. */

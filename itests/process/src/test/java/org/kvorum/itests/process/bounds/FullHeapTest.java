@@ -161,9 +161,10 @@ final class FullHeapTest {
         fixture.crash();
         assertThat(Fixture.count(fixture.port())).isZero();
         // As in etcd, a compaction keeps the keys that its own revision has deleted.
-        var probe = ByteString.copyFromUtf8("probe");
-        fixture.call(ApiMethod.DELETE_RANGE, DeleteRangeRequest.newBuilder().setKey(probe));
         compactAndDisarm(fixture, fixture.revision());
+        fixture.probe();
+        compactAndDisarm(fixture, fixture.revision());
+        fixture.probe();
         return count + " keys";
     }
 
