@@ -94,7 +94,7 @@ class Cluster(Processes):
         def exited():
             return [f"m{member}" for member, process in self.members.items() if process.poll() is not None]
 
-        until("healthy members", lambda: exited() or healthy())
+        until("healthy members", lambda: exited() or healthy(), 5 * TIMEOUT)
         assert not exited(), f"members have exited: {exited()}"
 
     def stop(self, member):

@@ -2,6 +2,7 @@
 """Runs the selected cases. The script run starts it in new namespaces, in a directory with the built adapters."""
 
 import re
+import signal
 import sys
 import time
 import traceback
@@ -91,4 +92,5 @@ def main(program, logs, pattern, only_list):
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # the other processes end with the namespaces
     main(*sys.argv[1:])

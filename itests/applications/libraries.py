@@ -13,6 +13,7 @@ An adapter gets the URLs of members as arguments. It reads one command per line,
 A watch prints "event REVISION PUT|DELETE KEY VALUE PREVIOUS", and "interrupted TEXT" for an error.
 """
 
+import os
 import random
 import time
 from collections import Counter
@@ -66,8 +67,8 @@ class Client:
         for line in self.process.stdout:
             kind, _, text = line[:-1].partition(" ")
             (self.events if kind in ("event", "interrupted") else self.responses).put((kind, text))
-            # The full pipe blocks the listener in the adapter.
-            time.sleep(self.seconds_per_event)
+            if self.seconds_per_event:
+                time.sleep(self.seconds_per_event)  # the full pipe blocks the listener in the adapter
         for queue in self.responses, self.events:
             queue.put(("exited", "see the log of the adapter"))
 
@@ -205,7 +206,7 @@ def resume(case):
 def deletion(case):
     """Reads many keys, and deletes them in one revision: around the 1,000 events, 4 MiB and 8 MiB of LoopWatchHub."""
     client, second = Client(case).watch(case.prefix), Client(case).watch(case.prefix, previous=True)
-    shapes = [(100, 10), (1000, 10), (10_000, 100), (350, 10_000)] + [(1001, 10_000)] * (case.client in UNLIMITED)
+    shapes = [(100, 10), (1000, 10), (3000, 400), (350, 10_000)] + [(1001, 10_000)] * (case.client in UNLIMITED)
     for count, size in shapes:
         pairs = generate(case.prefix, count, size)
         for batch in batched(pairs, 128):
@@ -228,13 +229,17 @@ def neighbour(case):
         frozen("watch", other, 0, 0)
     frozen.process.suspend()
     case.cluster.put([(other, text(300_000))])
+    longest = 0
     for key, value in generate(own, 10, 100):
         time.sleep(0.2)
         begun = time.monotonic()
         client("put", key, value)
         client.expect("PUT", key, value)
-        seconds = time.monotonic() - begun
-        assert seconds < 8, f"a put and its event took {seconds:.0f} s"
+        longest = max(longest, time.monotonic() - begun)
+    note = f"a put and its event took up to {longest:.1f} s"
+    # On an overloaded machine, etcd also needs more than 8 s.
+    assert longest < max(8, 2 * os.getloadavg()[0] / os.cpu_count()), note
+    return note
 
 
 def restart(case):

@@ -66,7 +66,13 @@ final class GateTest {
     private static String run(Path root, String script, String arguments, int status) throws Exception {
         script(root.resolve("mvnw"), script);
         for (var command : List.of(
-                "e2e/run", "applications/run", "simulator/simulate", "process/pods", "process/soak", "platform/smoke", "wire/fuzz")) {
+                "e2e/run",
+                "applications/run",
+                "simulator/simulate",
+                "process/pods",
+                "process/soak",
+                "platform/smoke",
+                "wire/fuzz")) {
             script(root.resolve("itests").resolve(command), script);
         }
         var gate = Files.copy(BuiltBundle.ROOT.resolve("itests/gate"), root.resolve("itests/gate"));
