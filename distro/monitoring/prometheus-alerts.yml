@@ -120,7 +120,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Member {{ $labels.member }} is {{ $labels.state }}, and is not being repaired.
-          description: A repair requires a healthy quorum of other members. kvorumctl doctor shows what the member is waiting for.
+          description: A repair requires a healthy quorum, and sometimes an approval. kvorumctl doctor shows what the member is waiting for.
       - alert: KvorumRepairTakesLong
         expr: max by (cluster, namespace, job, member, state) (kvorum_repair_member_state{job=~".*(kvorum|etcd).*", state="repairing"}) == 1
         for: 30m
