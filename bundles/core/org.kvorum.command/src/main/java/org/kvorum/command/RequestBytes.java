@@ -42,7 +42,7 @@ public final class RequestBytes {
         if (method.startsWith("v3lockpb.") || method.startsWith("v3electionpb.")) {
             return WAITER_BYTES + NAME_COPIES * HeapArrays.bytes(Backing.array(message).length);
         }
-        return HeapArrays.bytes(Backing.array(message).length) + ELEMENT_BYTES * elements(method, message);
+        return Backing.array(message).length + ELEMENT_BYTES * elements(method, message);
     }
 
     private static long elements(String method, Bytes message) {

@@ -8,9 +8,9 @@ import org.kvorum.bytes.Bytes;
 
 final class RequestBytesTest {
     @Test
-    void largeRequestTakesWholeRegions() {
+    void onlyARequestThatWaitsIsChargedWholeRegions() {
         var large = Bytes.wrap(new byte[530_000]);
-        assertThat(RequestBytes.of("etcdserverpb.KV/Put", large)).isGreaterThan(1_000_000);
+        assertThat(RequestBytes.of("etcdserverpb.KV/Put", large)).isLessThan(540_000);
         assertThat(RequestBytes.of("v3lockpb.Lock/Lock", large)).isGreaterThan(5 << 20);
     }
 }

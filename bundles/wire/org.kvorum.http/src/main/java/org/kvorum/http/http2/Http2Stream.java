@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.frames.FrameInput;
 import org.kvorum.frames.Frames;
 import org.kvorum.http.call.CallEvents;
@@ -295,7 +294,7 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     private long receivedBytes() {
         return messageBytes
-                + HeapArrays.bytes(messages.bytes())
+                + messages.bytes()
                 + (held == null ? 0 : held.remaining())
                 + (events == null ? 0 : events.heldBytes());
     }

@@ -8,7 +8,6 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.frames.FrameInput;
 import org.kvorum.http.call.InboundMessage;
 
@@ -135,7 +134,7 @@ final class MessageReader {
             int size = 0;
             while (size == content.length && size < bytesMax) {
                 int capacity = (int) Math.min(bytesMax, Math.max(2L * size, 2L * bytes.length));
-                if (!stream.reserve(HeapArrays.bytes(capacity))) {
+                if (!stream.reserve(capacity)) {
                     return stream.noMemory();
                 }
                 content = Arrays.copyOf(content, capacity);

@@ -26,7 +26,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.MemoryBudget;
-import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.call.ServerErrors;
 import org.kvorum.sockets.BadRequest;
@@ -99,7 +98,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Counts the head and so many bytes of the body. Returns {@code false} if there is not enough memory. */
     protected boolean use(int bodyBytes) {
-        int bytes = (int) Math.min(Integer.MAX_VALUE, headBytes + HeapArrays.bytes(bodyBytes));
+        int bytes = headBytes + bodyBytes;
         if (!memory.use(bytes - used)) {
             return false;
         }
