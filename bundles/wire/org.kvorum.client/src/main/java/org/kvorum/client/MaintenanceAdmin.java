@@ -173,7 +173,11 @@ public final class MaintenanceAdmin {
      * neither flushed nor closed. After a failure, discard what was written.
      */
     public CompletableFuture<Void> snapshot(String endpoint, OutputStream out) {
-        return at(endpoint, member -> new Download(out).start(member), done -> null);
+        // A slow login replaces the connection, and a stream is not retried.
+        return at(
+                endpoint,
+                member -> member.connect().thenCompose(token -> new Download(out).start(member)),
+                done -> null);
     }
 
     private <T> CompletableFuture<T> call(
