@@ -419,6 +419,7 @@ final class ClusterServicesTest {
         for (var framework : List.of(first, second)) {
             // A lease that expires during a pause would add events.
             configure(framework, "org.kvorum.remoteservices", "ttl=10");
+            await("the discovery runs", () -> has(framework, "(endpoint.listener.scope=*)"));
             try (var jars = Files.list(Path.of("target/aries"))) {
                 install(framework, jars.sorted().toList());
             }
