@@ -15,7 +15,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.server.request.DiagnosticRequests;
 import org.kvorum.spi.storage.StorageException;
 
@@ -91,16 +91,16 @@ final class Invariants {
                         status.term()));
     }
 
-    static MemoryLog logOf(KvorumMember member) {
+    static RaftLog logOf(KvorumMember member) {
         return ((DiagnosticRequests) Interception.unwrap(member.diagnostics()))
                 .consensus()
                 .log();
     }
 
     /** No request is applied twice. Entries that have left the memory before this check are not seen. */
-    private void checkRequests(MemoryLog log, long applied) {
+    private void checkRequests(RaftLog log, long applied) {
         long from = Math.max(requestsCheckedTo + 1, log.firstInMemory());
-        long to = Math.min(Math.min(applied, log.hardState().commit()), log.lastIndex());
+        long to = Math.min(Math.min(applied, log.savedHardState().commit()), log.durableIndex());
         if (to < from) {
             return;
         }
@@ -120,9 +120,9 @@ final class Invariants {
     /** All entries in memory except the oldest one fit in the budget. */
     private void checkLogMemory(Machine machine, KvorumMember member) {
         var log = logOf(member);
-        var checked = checkedIndexes.put(machine.name(), log.lastIndex());
-        if (log.firstInMemory() < log.lastIndex() && (checked == null || checked != log.lastIndex())) {
-            long bytes = Entry.heapBytes(log.entries(log.firstInMemory() + 1, log.lastIndex() + 1, Long.MAX_VALUE));
+        var checked = checkedIndexes.put(machine.name(), log.durableIndex());
+        if (log.firstInMemory() < log.durableIndex() && (checked == null || checked != log.durableIndex())) {
+            long bytes = Entry.heapBytes(log.entries(log.firstInMemory() + 1, log.durableIndex() + 1, Long.MAX_VALUE));
             if (machine.environment().memory().bytes(Share.LOG) < bytes) {
                 violated.accept(machine.name() + " holds " + bytes + " bytes of its log in memory");
             }

@@ -93,7 +93,7 @@ final class LogMemorySimTest {
             for (var machine : slow) {
                 var member = machine.process().orElseThrow();
                 assertThat(member.leader()).isEqualTo(leader.memberId());
-                assertThat(Invariants.logOf(member).lastIndex())
+                assertThat(Invariants.logOf(member).durableIndex())
                         .isLessThan(leader.status().appliedIndex());
             }
         }
@@ -163,13 +163,13 @@ final class LogMemorySimTest {
         var cluster = start(1, 3);
         var leader = cluster.leader();
         followers(cluster).forEach(machine -> machine.stallLoop("kvorum-wal", Duration.ofHours(1)));
-        long before = Invariants.logOf(leader).lastIndex();
+        long before = Invariants.logOf(leader).durableIndex();
         for (int i = 0; i < 20; i++) {
             assertThat(cluster.succeeds(ScriptedCluster.put(leader, "k", HEAP_BYTES / 20)))
                     .isFalse();
             cluster.check();
         }
-        assertThat(Invariants.logOf(leader).lastIndex() - before).isLessThan(5);
+        assertThat(Invariants.logOf(leader).durableIndex() - before).isLessThan(5);
     }
 
     @Test

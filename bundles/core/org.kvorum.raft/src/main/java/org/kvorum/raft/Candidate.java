@@ -6,20 +6,33 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.kvorum.bytes.Bytes;
 
-/**
- * A member that requests votes, or asks in a pre-vote whether it would get them (thesis, section 9.6).
- *
- * <p>The handling of votes and pre-votes follows etcd-io/raft.
- */
+/** A member that requests votes, or asks in a pre-vote whether it would get them (thesis, section 9.6). */
 final class Candidate extends RoleBehavior {
     private final boolean preVote;
+    private final boolean transfer;
 
     /** Whether each member has granted its vote; only its first response counts. */
     private final Map<Long, Boolean> votes = new TreeMap<>();
 
-    Candidate(Consensus consensus, boolean preVote) {
+    Candidate(Consensus consensus, Elections.Kind kind) {
         super(consensus);
-        this.preVote = preVote;
+        this.preVote = kind == Elections.Kind.PRE_ELECTION;
+        this.transfer = kind == Elections.Kind.TRANSFER;
+    }
+
+    /** Asks the other voters immediately. The own vote counts like theirs: when it is on disk. */
+    void requestVotes() {
+        var log = consensus.log();
+        var outbox = consensus.outbox();
+        long self = consensus.id();
+        long term = preVote ? consensus.term() + 1 : consensus.term();
+        outbox.sendAfterAppend(new Message.VoteResponse(self, self, term, preVote, true));
+        for (long to : consensus.membership().voters()) {
+            if (to != self) {
+                outbox.send(
+                        new Message.VoteRequest(to, self, term, log.lastIndex(), log.lastTerm(), preVote, transfer));
+            }
+        }
     }
 
     @Override
@@ -48,7 +61,7 @@ final class Candidate extends RoleBehavior {
             return Outcome.IGNORED;
         }
         votes.putIfAbsent(message.from(), message.granted());
-        var result = consensus.tracker().quorum().result(votes);
+        var result = consensus.quorum().result(votes);
         if (result == VoteResult.WON && (preVote || isOwnVoteDurable())) {
             if (preVote) {
                 consensus.elections().campaign(Elections.Kind.ELECTION);

@@ -5,20 +5,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The state that all roles share: term, vote, leader, log and membership. Changes the role, and filters messages before
- * the role receives them.
- *
- * <p>The rules for messages of other terms follow etcd-io/raft.
- */
+/** The state that all roles share: term, vote, leader, log and membership. Changes the role. */
 final class Consensus {
     private final RaftConfig config;
     private final RaftLog log;
-    private final Tracker tracker;
+    private final ApplyWindow applyWindow;
     private final Outbox outbox;
     private final Timers timers;
     private final Elections elections = new Elections(this);
+    private final TermRules termRules = new TermRules(this);
 
+    private ConfState membership;
+    private Majority quorum;
     private long term;
     private long vote;
     private long leader;
@@ -34,101 +32,30 @@ final class Consensus {
 
     private record Restored(long index, ConfState membership) {}
 
-    Consensus(RaftConfig config, MemoryLog storage) {
+    Consensus(RaftConfig config, RaftLog log) {
+        var saved = log.savedHardState();
+        long applied = Math.max(log.firstIndex() - 1, config.applied());
+        // The commit index is saved without an fsync, so the state machine may be ahead of it.
+        log.commitTo(Math.max(applied, saved.commit()));
         this.config = config;
-        this.log = new RaftLog(storage, config.backlog().maxApplyBytes());
-        this.tracker = new Tracker(() ->
-                new Inflights(config.flow().maxInflightMessages(), config.flow().maxInflightBytes()));
+        this.log = log;
+        this.applyWindow = new ApplyWindow(log, applied, config.backlog().maxApplyBytes());
         this.outbox = new Outbox(config.id());
         this.timers = new Timers(config);
-        var saved = storage.hardState();
-        log.restart(saved.commit(), config.applied());
         term = saved.term();
         vote = saved.vote();
-        machineMembership = storage.confState().validated();
-        startWith(machineMembership);
+        membership = log.initialMembership().validated();
+        quorum = new Majority(membership.voters());
+        machineMembership = membership;
     }
-
-    // ------------------------------------------------------------ messages
 
     Outcome step(Message message) {
-        if (isAnswer(message) && tracker.progress(message.from()) == null) {
-            return Outcome.IGNORED;
-        }
-        if (message.term() == 0 && !belongsToNoTerm(message)) {
-            return Outcome.IGNORED;
-        }
-        if (message.term() != 0 && message.term() < term) {
-            return answerEarlierTerm(message);
-        }
-        boolean follows = leader != 0 && leader != id();
-        if (term < message.term() && !acceptLaterTerm(message)) {
-            return Outcome.IGNORED;
-        }
-        var outcome = message.accept(role);
-        if (follows
-                && message instanceof Message.VoteRequest request
-                && request.transfer()
-                && vote == 0
-                && leader == 0
-                && !declinesLeadership) {
-            // The transferee has a shorter log than this follower, and may lose: do not wait for a timeout.
-            elections.campaign(Elections.Kind.PRE_ELECTION);
+        boolean followed = leader != 0 && leader != id();
+        var outcome = termRules.admit(message) ? message.accept(role) : Outcome.IGNORED;
+        if (followed && message instanceof Message.VoteRequest request && request.transfer()) {
+            elections.competeWithTransferee();
         }
         return outcome;
-    }
-
-    private static boolean isAnswer(Message message) {
-        return message instanceof Message.AppendAccepted
-                || message instanceof Message.AppendRejected
-                || message instanceof Message.VoteResponse
-                || message instanceof Message.HeartbeatResponse
-                || message instanceof Message.ReadIndexResponse;
-    }
-
-    private static boolean belongsToNoTerm(Message message) {
-        return message instanceof Message.Propose
-                || message instanceof Message.ReadIndex
-                || message instanceof Message.TransferLeader;
-    }
-
-    /** Adopts the term of the message if it is a real one; returns whether to process the message. */
-    private boolean acceptLaterTerm(Message message) {
-        if (message instanceof Message.VoteRequest request) {
-            boolean hearsLeader = config.elections().checkQuorum() && leader != 0 && timers.isWithinElectionTimeout();
-            if (hearsLeader && !request.transfer()) {
-                // Ignore it: a member that was disconnected must not depose a working leader.
-                return false;
-            }
-            if (request.preVote()) {
-                return true;
-            }
-        }
-        if (message instanceof Message.VoteResponse response && response.preVote() && response.granted()) {
-            // The vote is for the next term, which this member enters only when it campaigns.
-            return true;
-        }
-        becomeFollower(message.term(), comesFromLeader(message) ? message.from() : 0);
-        return true;
-    }
-
-    private static boolean comesFromLeader(Message message) {
-        return message instanceof Message.Append
-                || message instanceof Message.Heartbeat
-                || message instanceof Message.InstallSnapshot;
-    }
-
-    private Outcome answerEarlierTerm(Message message) {
-        boolean fromEarlierLeader = message instanceof Message.Append || message instanceof Message.Heartbeat;
-        if (fromEarlierLeader
-                && (config.elections().checkQuorum() || config.elections().preVote())) {
-            // The sender leads an older term. With pre-vote or check-quorum, it may never learn of the new term from a
-            // vote request, and this member would ignore it forever. A response with the new term makes it step down.
-            outbox.sendAfterAppend(new Message.AppendAccepted(message.from(), id(), term, 0));
-        } else if (message instanceof Message.VoteRequest request && request.preVote()) {
-            outbox.sendAfterAppend(new Message.VoteResponse(message.from(), id(), term, true, false));
-        }
-        return Outcome.IGNORED;
     }
 
     // ------------------------------------------------------------ roles
@@ -140,15 +67,17 @@ final class Consensus {
         return role;
     }
 
-    void becomeCandidate(boolean preVote) {
+    void becomeCandidate(Elections.Kind kind) {
         assert role.kind() != RaftRole.LEADER : "a leader does not campaign";
-        if (preVote) {
+        if (kind == Elections.Kind.PRE_ELECTION) {
             leader = 0;
         } else {
             reset(term + 1);
             vote = id();
         }
-        role = new Candidate(this, preVote);
+        var candidate = new Candidate(this, kind);
+        role = candidate;
+        candidate.requestVotes();
     }
 
     void becomeLeader() {
@@ -168,7 +97,6 @@ final class Consensus {
         }
         leader = 0;
         timers.restart();
-        tracker.reset(log.lastIndex() + 1);
     }
 
     void declineLeadership(boolean declines) {
@@ -217,24 +145,18 @@ final class Consensus {
     }
 
     boolean awaitsApplied() {
-        return softState().leader() == 0 || !restored.isEmpty() || log.isApplyingPaused() || role.awaitsApplied();
+        return softState().leader() == 0 || !restored.isEmpty() || applyWindow.awaitsApplied() || role.awaitsApplied();
     }
 
-    /** Adopts the membership of a snapshot, and resets the progress of all members. */
-    void restoreMembership(long snapshotIndex, ConfState membership) {
-        restored.add(new Restored(snapshotIndex, membership));
-        startWith(membership);
+    /** Adopts the membership of a snapshot that has replaced the log. */
+    void restoreMembership(long snapshotIndex, ConfState newMembership) {
+        restored.add(new Restored(snapshotIndex, newMembership));
+        switchTo(newMembership);
     }
 
-    private void startWith(ConfState membership) {
-        tracker.switchTo(membership, log.lastIndex() + 1);
-        tracker.reset(log.lastIndex() + 1);
-    }
-
-    private void switchTo(ConfState membership) {
-        // A new member probably has no entries. Probe one index before the end, so that its response shows where to
-        // start.
-        tracker.switchTo(membership, Math.max(log.lastIndex(), 1));
+    private void switchTo(ConfState newMembership) {
+        membership = newMembership;
+        quorum = new Majority(membership.voters());
         role.membershipChanged();
     }
 
@@ -252,8 +174,16 @@ final class Consensus {
         return log;
     }
 
-    Tracker tracker() {
-        return tracker;
+    ApplyWindow applyWindow() {
+        return applyWindow;
+    }
+
+    ConfState membership() {
+        return membership;
+    }
+
+    Majority quorum() {
+        return quorum;
     }
 
     Outbox outbox() {

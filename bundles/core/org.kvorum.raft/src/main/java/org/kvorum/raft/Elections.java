@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
-/**
- * The rules for requesting votes and for granting them (paper, sections 5.2 and 5.4.1).
- *
- * <p>The kinds of campaigns and their conditions follow etcd-io/raft.
- */
+/** The rules for starting a campaign and for granting votes (paper, sections 5.2 and 5.4.1). */
 final class Elections {
     /** Own rule: a member that declines the leadership campaigns only after this many election timeouts. */
     private static final int DECLINING_TIMEOUTS = 4;
@@ -39,110 +35,86 @@ final class Elections {
     void tick() {
         refusals = consensus.leader() == 0 ? refusals : 0;
         boolean waits = consensus.declinesLeadership() && refusals < DECLINING_TIMEOUTS;
-        if (consensus.timers().electionTick(waits ? DECLINING_TIMEOUTS : 1) && isPromotable()) {
+        if (consensus.timers().electionTick(waits ? DECLINING_TIMEOUTS : 1) && isEligible()) {
             consensus.timers().restartElection();
             campaign();
         }
     }
 
-    /** Campaigns, with a pre-vote first if that is enabled and there are other voters. */
+    /** Starts an ordinary campaign. The only voter needs no pre-vote, because it can disrupt nobody. */
     Outcome campaign() {
-        boolean ask = consensus.config().elections().preVote()
-                && !consensus.tracker().quorum().isOnlyVoter(consensus.id());
-        return campaign(ask ? Kind.PRE_ELECTION : Kind.ELECTION);
+        boolean alone = consensus.quorum().isOnlyVoter(consensus.id());
+        return campaign(consensus.config().elections().preVote() && !alone ? Kind.PRE_ELECTION : Kind.ELECTION);
     }
 
+    /** Starts a campaign, or returns why this member cannot. */
     Outcome campaign(Kind kind) {
-        if (consensus.role().kind() == RaftRole.LEADER) {
+        if (consensus.role() instanceof Leader) {
             return Outcome.IGNORED;
         }
-        if (!isPromotable()) {
+        if (!isEligible()) {
             return Outcome.NOT_A_VOTER;
         }
-        if (hasUnappliedConfChange()) {
+        if (consensus.log().mayChangeMembershipAfter(consensus.applyWindow().applied())) {
+            // The votes would be counted in an old membership.
             return Outcome.CONF_CHANGE_NOT_APPLIED;
         }
-        boolean preVote = kind == Kind.PRE_ELECTION;
-        consensus.becomeCandidate(preVote);
-        long term = preVote ? consensus.term() + 1 : consensus.term();
-        for (long voter : consensus.tracker().membership().voters()) {
-            if (voter == consensus.id()) {
-                // The own vote, too, counts only when it is on disk.
-                consensus.outbox().sendAfterAppend(new Message.VoteResponse(voter, voter, term, preVote, true));
-            } else {
-                var log = consensus.log();
-                consensus
-                        .outbox()
-                        .send(new Message.VoteRequest(
-                                voter,
-                                consensus.id(),
-                                term,
-                                log.lastIndex(),
-                                log.lastTerm(),
-                                preVote,
-                                kind == Kind.TRANSFER));
-            }
-        }
+        consensus.becomeCandidate(kind);
         return Outcome.ACCEPTED;
     }
 
+    /** Only a voter can be elected, and not while its log and membership rest on a snapshot that is not on disk. */
+    private boolean isEligible() {
+        return consensus.membership().isVoter(consensus.id())
+                && !consensus.log().isSnapshotPending();
+    }
+
     /**
-     * Responds to a candidate of this term, or a pre-candidate of a later one. A learner votes too, because it may have
-     * been promoted without knowing it yet.
+     * Own rule: a follower that has lost its leader to a transfer, and refused the transferee, does not wait for a
+     * timeout: the transferee has a shorter log and may lose. It always uses a pre-vote, in case the transferee wins.
      */
+    void competeWithTransferee() {
+        if (isUndecided() && !consensus.declinesLeadership()) {
+            campaign(Kind.PRE_ELECTION);
+        }
+    }
+
+    /** Grants or refuses a vote. So does a learner: it may not know of its promotion. A pre-vote changes no state. */
     Outcome answer(Message.VoteRequest request) {
-        boolean votedForIt = consensus.vote() == request.from();
-        boolean free = consensus.vote() == 0 && consensus.leader() == 0;
-        boolean laterPreVote = request.preVote() && consensus.term() < request.term();
-        boolean granted = (votedForIt || free || laterPreVote)
-                && consensus.log().isUpToDate(request.lastIndex(), request.lastTerm());
-        consensus
-                .outbox()
-                .sendAfterAppend(new Message.VoteResponse(
-                        request.from(),
-                        consensus.id(),
-                        granted ? request.term() : consensus.term(),
-                        request.preVote(),
-                        granted));
-        if (granted && !request.preVote()) {
-            consensus.timers().restartElection();
-            consensus.voteFor(request.from());
-        } else if (free && !request.preVote()) {
-            refusals = Math.min(refusals + 1, DECLINING_TIMEOUTS);
+        boolean granted = !hasNewerLogThan(request) && !isBoundAgainst(request);
+        respond(request, granted);
+        if (!request.preVote()) {
+            if (granted) {
+                consensus.voteFor(request.from());
+                consensus.timers().restartElection();
+            } else if (isUndecided()) {
+                refusals = Math.min(refusals + 1, DECLINING_TIMEOUTS);
+            }
         }
         return Outcome.ACCEPTED;
     }
 
-    /**
-     * Returns whether this member may become leader: it needs a vote, and no pending snapshot that will replace its
-     * state.
-     */
-    private boolean isPromotable() {
-        return consensus.tracker().membership().isVoter(consensus.id())
-                && !consensus.log().hasPendingSnapshot();
+    /** Responds when term and vote are on disk. A grant names the term that it is for, a refusal the own term. */
+    void respond(Message.VoteRequest request, boolean granted) {
+        long term = granted ? request.term() : consensus.term();
+        var response = new Message.VoteResponse(request.from(), consensus.id(), term, request.preVote(), granted);
+        consensus.outbox().sendAfterAppend(response);
     }
 
-    /**
-     * Returns whether a committed membership change is not applied yet. Until then, this member would count votes in an
-     * old membership.
-     */
-    private boolean hasUnappliedConfChange() {
-        var log = consensus.log();
-        // The changes in a snapshot are applied already.
-        long next = Math.max(log.applied() + 1, log.firstIndex());
-        if (next <= log.committed() && next < log.firstInMemory()) {
-            // Unknown until they are applied.
-            return true;
-        }
-        while (next <= log.committed()) {
-            var page = log.entriesFrom(next, consensus.config().flow().maxMessageBytes());
-            for (var entry : page) {
-                if (entry.index() <= log.committed() && entry.type() != EntryType.NORMAL) {
-                    return true;
-                }
-            }
-            next += page.size();
-        }
-        return false;
+    /** A candidate whose log is less up to date may lack committed entries (paper, section 5.4.1). */
+    private boolean hasNewerLogThan(Message.VoteRequest request) {
+        long term = consensus.log().lastTerm();
+        return request.lastTerm() == term
+                ? request.lastIndex() < consensus.log().lastIndex()
+                : request.lastTerm() < term;
+    }
+
+    /** In the current term, a vote or a known leader binds the member: it can only repeat its vote. */
+    private boolean isBoundAgainst(Message.VoteRequest request) {
+        return request.term() == consensus.term() && !isUndecided() && consensus.vote() != request.from();
+    }
+
+    private boolean isUndecided() {
+        return consensus.vote() == 0 && consensus.leader() == 0;
     }
 }

@@ -50,6 +50,15 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
         return OBJECT_BYTES + HeapArrays.bytes(data.length());
     }
 
+    /** Returns the total length of the entries' data. */
+    static long payloadBytes(List<Entry> entries) {
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += entries.get(i).data().length();
+        }
+        return bytes;
+    }
+
     /** Estimates the memory that the entries need. */
     public static long heapBytes(List<Entry> entries) {
         long bytes = 0;

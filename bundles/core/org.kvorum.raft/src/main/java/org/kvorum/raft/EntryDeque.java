@@ -2,7 +2,6 @@
 package org.kvorum.raft;
 
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Consecutive entries in a ring buffer, with fast access by index. Both ends can be truncated. */
@@ -46,16 +45,6 @@ final class EntryDeque {
         size++;
     }
 
-    void addAll(List<Entry> entries) {
-        int needed = size + entries.size();
-        if (ring.length < needed) {
-            resize(Integer.highestOneBit(needed - 1) << 1);
-        }
-        for (int i = 0; i < entries.size(); i++) {
-            add(entries.get(i));
-        }
-    }
-
     /** Removes all entries from {@code index} on. */
     void truncateFrom(long index) {
         assert firstIndex <= index && index <= endIndex() : index;
@@ -84,30 +73,6 @@ final class EntryDeque {
         head = 0;
         size = 0;
         firstIndex = index;
-    }
-
-    /**
-     * Returns the entries from {@code low} (inclusive) to {@code high} (exclusive), limited to {@code maxBytes} but at
-     * least one.
-     */
-    List<Entry> slice(long low, long high, long maxBytes) {
-        if (low == high) {
-            return List.of();
-        }
-        long bytes = RaftCodec.entrySize(get(low));
-        long end = low + 1;
-        while (end < high) {
-            bytes += RaftCodec.entrySize(get(end));
-            if (maxBytes < bytes) {
-                break;
-            }
-            end++;
-        }
-        var entries = new Entry[Math.toIntExact(end - low)];
-        for (int i = 0; i < entries.length; i++) {
-            entries[i] = get(low + i);
-        }
-        return List.of(entries);
     }
 
     private int slot(long index) {

@@ -32,7 +32,7 @@ final class EvictedEntries {
         }
         bytes += entry.heapBytes();
         if (checksums.length == 0) {
-            checksums = new int[MemoryLog.CHECKSUMS_MAX];
+            checksums = new int[RaftLog.CHECKSUMS_MAX];
         }
         checksums[(int) (entry.index() % checksums.length)] = entry.checksum();
         firstWithChecksum = Math.max(firstWithChecksum, entry.index() + 1 - checksums.length);

@@ -5,11 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 
-/**
- * A member that follows a leader, or waits for one.
- *
- * <p>The responses to appends and snapshots follow etcd-io/raft.
- */
+/** A member that follows a leader, or waits for one. */
 final class Follower extends RoleBehavior {
     Follower(Consensus consensus) {
         super(consensus);
@@ -103,12 +99,23 @@ final class Follower extends RoleBehavior {
             long checked = Math.min(
                     log.committed(), message.previousIndex() + message.entries().size());
             answer(message.from(), unchecked ? checked : log.committed());
-        } else if (log.follow(message.previousIndex(), message.previousTerm(), message.entries(), message.commit())) {
-            answer(message.from(), message.previousIndex() + message.entries().size());
+        } else if (log.matches(message.previousIndex(), message.previousTerm())) {
+            accept(message);
         } else {
             reject(message);
         }
         return Outcome.ACCEPTED;
+    }
+
+    /** Takes the entries. Any after them may differ from the leader's, so they are not committed (paper, figure 2). */
+    private void accept(Message.Append message) {
+        var entries = message.entries();
+        for (int i = 0; i < entries.size(); i++) {
+            consensus.log().append(entries.get(i));
+        }
+        long last = message.previousIndex() + entries.size();
+        consensus.log().commitTo(Math.min(message.commit(), last));
+        answer(message.from(), last);
     }
 
     private void answer(long to, long index) {
@@ -145,36 +152,32 @@ final class Follower extends RoleBehavior {
         return Outcome.ACCEPTED;
     }
 
+    /** Responds with the commit index in every case: up to there, the log agrees with the leader's. */
     @Override
     public Outcome installSnapshot(Message.InstallSnapshot message) {
         heard(message.from());
-        boolean restored = restore(message.snapshot());
-        answer(
-                message.from(),
-                restored ? consensus.log().lastIndex() : consensus.log().committed());
-        return restored ? Outcome.ACCEPTED : Outcome.IGNORED;
+        var log = consensus.log();
+        var snapshot = message.snapshot();
+        log.requireNoConflict(snapshot.index(), snapshot.term());
+        var outcome = log.committed() < snapshot.index() ? catchUpTo(snapshot) : Outcome.IGNORED;
+        answer(message.from(), log.committed());
+        return outcome;
     }
 
-    private boolean restore(Snapshot snapshot) {
-        var log = consensus.log();
-        if (snapshot.index() <= log.committed()) {
-            log.requireNoConflict(snapshot.index(), snapshot.term());
-            return false;
-        }
+    private Outcome catchUpTo(Snapshot snapshot) {
         var membership = snapshot.confState().validated();
         if (!membership.contains(consensus.id())) {
-            // Ignore a snapshot from before this member was added: without this member in the membership, it would not
-            // know that it belongs to the cluster.
-            return false;
+            // The snapshot predates the addition of this member.
+            return Outcome.IGNORED;
         }
-        if (log.matches(snapshot.index(), snapshot.term())) {
-            // The entries are in the log already and only have to be committed.
-            log.commitTo(snapshot.index());
-            return false;
+        if (consensus.log().matches(snapshot.index(), snapshot.term())) {
+            // The entries after it must stay, because they may be acknowledged (paper, section 7).
+            consensus.log().commitTo(snapshot.index());
+            return Outcome.IGNORED;
         }
-        log.restore(snapshot);
+        consensus.log().install(snapshot);
         consensus.restoreMembership(snapshot.index(), membership);
-        return true;
+        return Outcome.ACCEPTED;
     }
 
     private void heard(long from) {

@@ -4,15 +4,14 @@ package org.kvorum.raft;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireFormatException;
 
-/**
- * A member that leads. It is created for one term, with the state that only a leader has.
- *
- * <p>Except where a comment says "own rule", it handles proposals and responses as the leader of etcd-io/raft does.
- */
+/** A member that leads. It is created for one term, with the state that only a leader has. */
 final class Leader extends RoleBehavior {
     /**
      * If no voter takes over, the leader works for this many election timeouts before it asks again, because it takes
@@ -20,7 +19,9 @@ final class Leader extends RoleBehavior {
      */
     private static final int RESTS = 3;
 
-    private final Replicator replicator;
+    /** One for each member, by id. */
+    private final SortedMap<Long, Replica> replicas = new TreeMap<>();
+
     private final ReadQueue reads;
 
     /**
@@ -49,13 +50,12 @@ final class Leader extends RoleBehavior {
     private long uncommittedBytes;
 
     /** The last durable and the committed index at the last check of the own log. */
-    private long checkedStable;
+    private long checkedDurable;
 
     private long checkedCommit;
 
     Leader(Consensus consensus) {
         super(consensus);
-        this.replicator = new Replicator(consensus);
         this.reads = new ReadQueue(consensus.id());
     }
 
@@ -63,12 +63,13 @@ final class Leader extends RoleBehavior {
      * Starts the term with an empty entry. When it commits, all earlier entries are committed too (paper, section 8).
      */
     void start() {
-        heard(consensus.id()).accepted(consensus.log().stableIndex(), 0);
+        trackMembers(consensus.log().lastIndex() + 1, /* active= */ false);
+        heard(consensus.id()).accepted(consensus.log().durableIndex());
         // The entries that are not applied may contain a membership change. Waiting for all of them is cheaper than
         // searching.
         pendingConfIndex = consensus.log().lastIndex();
         append(EntryType.NORMAL, Bytes.EMPTY);
-        replicator.broadcast();
+        broadcast();
     }
 
     @Override
@@ -99,8 +100,7 @@ final class Leader extends RoleBehavior {
                 rests = 0;
             }
             long successor = isLogStuck() || consensus.declinesLeadership() ? successor() : 0;
-            var tracker = consensus.tracker();
-            boolean deposed = consensus.config().elections().checkQuorum() && !tracker.checkQuorum(consensus.id());
+            boolean deposed = consensus.config().elections().checkQuorum() && !checkQuorum();
             if (deposed || isLeaving()) {
                 consensus.becomeFollower(consensus.term(), 0);
                 return;
@@ -115,8 +115,17 @@ final class Leader extends RoleBehavior {
             consensus.becomeFollower(consensus.term(), 0);
             return;
         }
-        replicator.heartbeat(reads.context());
+        sendHeartbeats();
         resignIfDeclining();
+    }
+
+    /**
+     * Returns whether a quorum has responded since the last check (thesis, section 6.2), and starts the next period.
+     */
+    private boolean checkQuorum() {
+        boolean reached = consensus.quorum().isReachedBy(id -> replica(id).isActive());
+        replicas.forEach((id, replica) -> replica.setActive(id == consensus.id()));
+        return reached;
     }
 
     void prefer(Set<Long> successors, boolean isCutOff) {
@@ -139,7 +148,7 @@ final class Leader extends RoleBehavior {
      * committed.
      */
     private boolean isLeaving() {
-        return !consensus.tracker().membership().isVoter(consensus.id());
+        return !consensus.membership().isVoter(consensus.id());
     }
 
     /**
@@ -149,8 +158,8 @@ final class Leader extends RoleBehavior {
      */
     private boolean isLogStuck() {
         var log = consensus.log();
-        boolean stuck = log.stableIndex() == checkedStable && checkedStable < checkedCommit;
-        checkedStable = log.stableIndex();
+        boolean stuck = log.durableIndex() == checkedDurable && checkedDurable < checkedCommit;
+        checkedDurable = log.durableIndex();
         checkedCommit = log.committed();
         return stuck;
     }
@@ -164,14 +173,13 @@ final class Leader extends RoleBehavior {
         long best = 0;
         long most = 0;
         int bestRank = 0;
-        for (long voter : consensus.tracker().membership().voters()) {
-            var member = consensus.tracker().progress(voter);
+        for (long voter : consensus.membership().voters()) {
+            var member = replica(voter).status();
             if (voter != consensus.id()
                     && !askedToSucceed.contains(voter)
-                    && member != null
-                    && member.isRecentlyActive()
-                    && member.state() != PeerStatus.Mode.SNAPSHOT) {
-                int rank = (member.state() == PeerStatus.Mode.REPLICATE ? 2 : 0) + (preferred.contains(voter) ? 1 : 0);
+                    && member.recentlyActive()
+                    && member.mode() != PeerStatus.Mode.SNAPSHOT) {
+                int rank = (member.mode() == PeerStatus.Mode.REPLICATE ? 2 : 0) + (preferred.contains(voter) ? 1 : 0);
                 if (bestRank < rank || (0 < rank && rank == bestRank && most < member.match())) {
                     best = voter;
                     bestRank = rank;
@@ -199,7 +207,7 @@ final class Leader extends RoleBehavior {
             for (int i = 0; i < payloads.size(); i++) {
                 append(EntryType.NORMAL, payloads.get(i));
             }
-            replicator.broadcast();
+            broadcast();
         }
         return outcome;
     }
@@ -227,13 +235,13 @@ final class Leader extends RoleBehavior {
             pendingConfIndex = confIndexBefore;
             return Outcome.CONF_CHANGE_REFUSED;
         }
-        var outcome = admit(RaftLog.payloadOf(entries), pendingConfIndex != confIndexBefore);
+        var outcome = admit(Entry.payloadBytes(entries), pendingConfIndex != confIndexBefore);
         if (outcome != Outcome.ACCEPTED) {
             pendingConfIndex = confIndexBefore;
             return outcome;
         }
         entries.forEach(entry -> append(entry.type(), entry.data()));
-        replicator.broadcast();
+        broadcast();
         return outcome;
     }
 
@@ -257,12 +265,12 @@ final class Leader extends RoleBehavior {
     }
 
     private boolean isAllowed(Entry entry) {
-        if (consensus.log().applied() < pendingConfIndex || entry.type() != EntryType.CONF_CHANGE) {
+        if (consensus.applyWindow().applied() < pendingConfIndex || entry.type() != EntryType.CONF_CHANGE) {
             return false;
         }
         try {
             var change = RaftCodec.decodeConfChange(entry.data());
-            consensus.tracker().membership().after(change);
+            consensus.membership().after(change);
             return true;
         } catch (WireFormatException | IllegalArgumentException e) {
             // Reject an invalid change now. Once committed, it would stop every member.
@@ -283,27 +291,30 @@ final class Leader extends RoleBehavior {
 
     @Override
     boolean awaitsApplied() {
-        return consensus.log().applied() < pendingConfIndex;
+        return consensus.applyWindow().applied() < pendingConfIndex;
     }
 
     @Override
     void membershipChanged() {
+        // A new member is probed with the last entry, so that there is something to send. It has had no time to
+        // respond, so it counts as active in the next quorum check.
+        trackMembers(consensus.log().lastIndex(), /* active= */ true);
         if (isLeaving()) {
             // The others must first learn that the change is committed, and apply it: see tick().
             consensus.timers().restartElection();
         }
         // With fewer voters, more entries may be committed already.
         if (!commit()) {
-            replicator.greet();
+            replicas.values().forEach(Replica::offer);
         }
-        if (!consensus.tracker().membership().isVoter(transferee)) {
+        if (!consensus.membership().isVoter(transferee)) {
             transferee = 0;
         }
     }
 
     /** Starts a leadership transfer to an up-to-date voter; returns whether there is one. */
     private boolean transferLeadership() {
-        for (long voter : consensus.tracker().membership().voters()) {
+        for (long voter : consensus.membership().voters()) {
             if (isUpToDate(voter)) {
                 sendTimeoutNow(voter);
                 return true;
@@ -314,18 +325,43 @@ final class Leader extends RoleBehavior {
 
     // ------------------------------------------------------------ replication
 
-    void entriesFetched() {
-        for (long id : consensus.tracker().ids()) {
-            if (id != consensus.id()) {
-                replicator.fill(id);
-            }
+    /** Gives new members a replica that probes at {@code next}. Those that stay keep theirs, also when promoted. */
+    private void trackMembers(long next, boolean active) {
+        var members = new HashSet<>(consensus.membership().voters());
+        members.addAll(consensus.membership().learners());
+        replicas.keySet().retainAll(members);
+        members.forEach(id -> replicas.putIfAbsent(id, new Replica(consensus, id, next, active)));
+    }
+
+    SortedMap<Long, PeerStatus> peers() {
+        SortedMap<Long, PeerStatus> peers = new TreeMap<>();
+        replicas.forEach((id, replica) -> peers.put(id, replica.status()));
+        return peers;
+    }
+
+    /** Sends each member the entries that it can take, or at least the commit index. */
+    private void broadcast() {
+        for (var replica : replicas.values()) {
+            replica.update();
+            replica.offerAll();
         }
     }
 
+    private void sendHeartbeats() {
+        var context = reads.context();
+        replicas.values().forEach(replica -> replica.heartbeat(context));
+    }
+
+    void entriesFetched() {
+        replicas.values().forEach(Replica::offerAll);
+    }
+
+    /** The own log counts for the quorum only as far as it is durable (thesis, section 10.2.1). */
     @Override
-    void stable() {
-        var self = consensus.tracker().progress(consensus.id());
-        if (self != null && self.stored(consensus.log().stableIndex())) {
+    void logWritten() {
+        var self = replicas.get(consensus.id());
+        if (self != null && self.match() < consensus.log().durableIndex()) {
+            self.raiseMatch(consensus.log().durableIndex());
             commit();
         }
     }
@@ -336,12 +372,12 @@ final class Leader extends RoleBehavior {
      */
     private boolean commit() {
         var log = consensus.log();
-        long index = consensus.tracker().committed();
+        long index = consensus.quorum().committed(id -> replica(id).match());
         if (index <= log.committed() || !log.matches(index, consensus.term())) {
             return false;
         }
         log.commitTo(index);
-        replicator.broadcast();
+        broadcast();
         var early = List.copyOf(earlyReads);
         earlyReads.clear();
         early.forEach(this::readIndex);
@@ -350,63 +386,52 @@ final class Leader extends RoleBehavior {
 
     @Override
     public Outcome appendAccepted(Message.AppendAccepted message) {
-        var member = heard(message.from());
-        if (!member.accepted(message.index(), consensus.log().firstIndex())) {
-            return Outcome.ACCEPTED;
-        }
-        if (!commit() && member.lacksCommit(consensus.log().committed())) {
-            replicator.send(message.from(), true);
-        }
-        replicator.fill(message.from());
-        if (message.from() == transferee && isUpToDate(transferee)) {
-            sendTimeoutNow(transferee);
+        var replica = heard(message.from());
+        if (replica.accepted(message.index())) {
+            // A new commit index goes to all members. This one may have missed an earlier one while it was waiting.
+            if (!commit() && replica.lacksCommit()) {
+                replica.update();
+            }
+            replica.offerAll();
+            if (message.from() == transferee && isUpToDate(transferee)) {
+                sendTimeoutNow(transferee);
+            }
         }
         return Outcome.ACCEPTED;
     }
 
     @Override
     public Outcome appendRejected(Message.AppendRejected message) {
-        var member = heard(message.from());
-        long hint = message.hintTerm() == 0
-                ? message.hintIndex()
-                : consensus.log().lastIndexWithTermUpTo(message.hintIndex(), message.hintTerm());
-        if (member.rejected(message.index(), hint)) {
-            replicator.send(message.from(), true);
-        }
+        heard(message.from()).rejected(message);
         return Outcome.ACCEPTED;
     }
 
     @Override
     public Outcome heartbeatResponse(Message.HeartbeatResponse message) {
-        var member = heard(message.from());
-        member.resume();
-        // An append may have been lost: a probe has no response, or a full window does not move.
-        if (member.match() < consensus.log().lastIndex() || member.state() == PeerStatus.Mode.PROBE) {
-            replicator.send(message.from(), true);
-        }
-
+        heard(message.from()).heartbeatAnswered();
         reads.confirm(
                 message.from(),
                 message.context(),
-                consensus.tracker().quorum(),
+                consensus.quorum(),
                 read -> answerRead(read.index(), read.request()));
         return Outcome.ACCEPTED;
     }
 
-    private Progress heard(long id) {
-        var member = consensus.tracker().progress(id);
-        if (member == null) {
-            throw new AssertionError("only members are elected, and responses from others are dropped earlier");
-        }
-        member.setRecentlyActive(true);
-        return member;
+    private Replica heard(long id) {
+        var replica = replica(id);
+        replica.setActive(true);
+        return replica;
+    }
+
+    private Replica replica(long member) {
+        return Objects.requireNonNull(replicas.get(member), "not a member");
     }
 
     @Override
     void unreachable(long id) {
-        var member = consensus.tracker().progress(id);
+        var member = replicas.get(id);
         if (member != null) {
-            member.appendLost();
+            member.unreachable();
         }
         if (id == transferee && consensus.declinesLeadership()) {
             transferee = 0;
@@ -416,7 +441,7 @@ final class Leader extends RoleBehavior {
 
     @Override
     void snapshotSent(long id, boolean arrived) {
-        var member = consensus.tracker().progress(id);
+        var member = replicas.get(id);
         if (member != null) {
             member.snapshotEnded(arrived);
         }
@@ -427,7 +452,7 @@ final class Leader extends RoleBehavior {
     @Override
     public Outcome transferLeader(Message.TransferLeader message) {
         long to = message.from();
-        if (!consensus.tracker().membership().isVoter(to)) {
+        if (!consensus.membership().isVoter(to)) {
             return Outcome.NOT_A_VOTER;
         }
         if (to == consensus.id() || to == transferee) {
@@ -445,13 +470,12 @@ final class Leader extends RoleBehavior {
         if (isUpToDate(voter)) {
             sendTimeoutNow(voter);
         } else {
-            replicator.send(voter, true);
+            replica(voter).update();
         }
     }
 
     private boolean isUpToDate(long id) {
-        var member = consensus.tracker().progress(id);
-        return member != null && member.match() == consensus.log().lastIndex();
+        return replica(id).match() == consensus.log().lastIndex();
     }
 
     private void sendTimeoutNow(long to) {
@@ -469,7 +493,7 @@ final class Leader extends RoleBehavior {
             answerRead(log.committed(), request);
         } else {
             reads.add(log.committed(), request);
-            replicator.heartbeat(reads.context());
+            sendHeartbeats();
         }
         return Outcome.ACCEPTED;
     }
@@ -480,7 +504,7 @@ final class Leader extends RoleBehavior {
      * they may have begun after the request was sent. See docs/internals/decisions/0009.
      */
     private boolean confirmsLeadership(long from) {
-        return consensus.tracker().quorum().isReachedBy(id -> id == consensus.id() || id == from);
+        return consensus.quorum().isReachedBy(id -> id == consensus.id() || id == from);
     }
 
     private void answerRead(long index, Message.ReadIndex request) {

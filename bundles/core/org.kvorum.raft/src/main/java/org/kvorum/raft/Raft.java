@@ -2,10 +2,8 @@
 package org.kvorum.raft;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
@@ -16,7 +14,7 @@ import org.kvorum.bytes.Bytes;
  * output.
  *
  * <pre>{@code
- * var log = new MemoryLog();                       // filled from disk
+ * var log = new RaftLog();                         // loaded from disk
  * var raft = new Raft(RaftConfig.of(id, random).withApplied(applied), log);
  *
  * // on the consensus thread, after every input:
@@ -24,7 +22,6 @@ import org.kvorum.bytes.Bytes;
  *     Ready ready = raft.ready();
  *     transport.send(ready.messages());
  *     wal.write(ready, durable -> thread.execute(() -> {
- *         log.store(ready);
  *         raft.appended(ready);
  *         transport.send(ready.messagesAfterAppend());
  *     }));
@@ -48,11 +45,11 @@ public final class Raft {
     private long appendedSequence;
 
     /**
-     * Continues from the state in the storage and from {@link RaftConfig#applied}. A new member has an empty storage,
-     * or a {@link BootstrapEntries}.
+     * Continues from the loaded log and from {@link RaftConfig#applied}. A new member has an empty log, or a
+     * {@link BootstrapEntries}.
      */
-    public Raft(RaftConfig config, MemoryLog storage) {
-        this.consensus = new Consensus(config, storage);
+    public Raft(RaftConfig config, RaftLog log) {
+        this.consensus = new Consensus(config, log);
         this.handedOutHardState = consensus.hardState();
         this.handedOutSoftState = consensus.softState();
     }
@@ -127,7 +124,7 @@ public final class Raft {
         return consensus.role().forgetLeader();
     }
 
-    /** Reports that the storage has entries for which {@link MemoryLog#fetch} has returned false. */
+    /** Reports that the log was lent entries for which {@link RaftLog#fetch} has returned false. */
     public void entriesFetched() {
         if (consensus.role() instanceof Leader leader) {
             leader.entriesFetched();
@@ -148,7 +145,8 @@ public final class Raft {
 
     /** Returns whether there is work to do. */
     public boolean hasReady() {
-        return consensus.log().hasWork()
+        return consensus.applyWindow().hasEntries()
+                || consensus.log().hasWrite()
                 || !consensus.outbox().isEmpty()
                 || consensus.hasReadStates()
                 || !consensus.hardState().equals(handedOutHardState)
@@ -157,15 +155,16 @@ public final class Raft {
 
     /** Returns all new work. The caller may call it again before that work is done. */
     public Ready ready() {
-        var work = consensus.log().takeWork();
+        var write = consensus.log().submit(consensus.term());
+        var committed = consensus.applyWindow().take();
         var mail = consensus.outbox().take();
         var hardState = consensus.hardState();
         var softState = consensus.softState();
         boolean voteOrTermChanged =
                 hardState.term() != handedOutHardState.term() || hardState.vote() != handedOutHardState.vote();
         boolean mustSync = voteOrTermChanged
-                || !work.entries().isEmpty()
-                || work.snapshot().isPresent();
+                || !write.entries().isEmpty()
+                || write.snapshot().isPresent();
         Optional<HardState> newHardState =
                 hardState.equals(handedOutHardState) ? Optional.empty() : Optional.of(hardState);
         Optional<SoftState> newSoftState =
@@ -177,11 +176,12 @@ public final class Raft {
                 newSoftState,
                 newHardState,
                 mustSync,
-                work,
+                write,
+                committed,
                 mail,
                 repeats,
                 consensus.takeReadStates(),
-                acknowledgement(work, mail));
+                ++readySequence);
     }
 
     /** Returns whether the messages tell a leader only what it was told before. */
@@ -201,42 +201,17 @@ public final class Raft {
         return true;
     }
 
-    /**
-     * Work becomes durable in order. So when this Ready is durable, the whole log up to its last entry is durable, or
-     * has been replaced.
-     */
-    private Ready.Acknowledgement acknowledgement(Ready.LogWork work, Outbox.Mail mail) {
-        var log = consensus.log();
-        readySequence++;
-        return new Ready.Acknowledgement(
-                readySequence,
-                consensus.term(),
-                log.lastIndex(),
-                log.lastTerm(),
-                work.snapshot().map(Snapshot::index).orElse(0L),
-                mail.toSelf());
-    }
-
-    /**
-     * Reports that everything this Ready asked to save is durable and in the storage. Call it for every Ready, in
-     * order.
-     */
+    /** Reports that everything this Ready asked to save is durable. Call it for every Ready, in order. */
     public void appended(Ready ready) {
-        var done = ready.acknowledgement();
-        if (done.sequence() != appendedSequence + 1) {
-            throw new AssertionError("Ready " + done.sequence() + " acknowledged after " + appendedSequence);
+        if (ready.sequence() != appendedSequence + 1) {
+            throw new AssertionError("Ready " + ready.sequence() + " acknowledged after " + appendedSequence);
         }
-        appendedSequence = done.sequence();
-        if (done.snapshotIndex() != 0) {
-            consensus.log().stableSnapshotTo(done.snapshotIndex());
+        appendedSequence = ready.sequence();
+        consensus.log().written(ready.write(), ready.hardState(), consensus.term());
+        if (ready.write().term() == consensus.term()) {
+            consensus.role().logWritten();
         }
-        // In a later term, the entry at this index may be a different one with the same term; the next Ready covers it
-        // again.
-        if (done.term() == consensus.term()) {
-            consensus.log().stableTo(done.lastIndex(), done.lastTerm());
-            consensus.role().stable();
-        }
-        done.toSelf().forEach(consensus::step);
+        ready.toSelf().forEach(consensus::step);
     }
 
     /**
@@ -250,10 +225,13 @@ public final class Raft {
         return consensus.changeMembership(change);
     }
 
-    /** Reports that the state machine has applied all entries up to the index, or a snapshot at it. Idempotent. */
+    /**
+     * Reports that the state machine has applied all entries up to the index, or a snapshot at it. Idempotent. The
+     * index must be committed; entries up to it that no Ready has carried yet are skipped.
+     */
     public void applied(long index) {
         consensus.machineApplied(index);
-        long payload = consensus.log().appliedTo(index);
+        long payload = consensus.applyWindow().release(index);
         consensus.role().applied(payload);
     }
 
@@ -278,7 +256,7 @@ public final class Raft {
 
     /** Returns whether this member is the only voter. */
     public boolean isSoleVoter() {
-        return consensus.tracker().quorum().isOnlyVoter(consensus.id());
+        return consensus.quorum().isOnlyVoter(consensus.id());
     }
 
     /** Returns a snapshot of the whole state, for diagnostics; too slow to call after every step. */
@@ -288,31 +266,11 @@ public final class Raft {
                 consensus.id(),
                 consensus.hardState(),
                 consensus.softState(),
-                log.applied(),
+                consensus.applyWindow().applied(),
                 log.firstIndex(),
                 log.lastIndex(),
                 consensus.role().transferee(),
-                consensus.tracker().membership(),
-                peers());
-    }
-
-    private SortedMap<Long, PeerStatus> peers() {
-        SortedMap<Long, PeerStatus> peers = new TreeMap<>();
-        if (consensus.role().kind() == RaftRole.LEADER) {
-            for (long id : consensus.tracker().ids()) {
-                var member = Objects.requireNonNull(consensus.tracker().progress(id));
-
-                peers.put(
-                        id,
-                        new PeerStatus(
-                                member.match(),
-                                member.next(),
-                                member.state(),
-                                member.isRecentlyActive(),
-                                !consensus.tracker().membership().isVoter(id),
-                                member.inflightMessages()));
-            }
-        }
-        return peers;
+                consensus.membership(),
+                consensus.role() instanceof Leader leader ? leader.peers() : new TreeMap<>());
     }
 }

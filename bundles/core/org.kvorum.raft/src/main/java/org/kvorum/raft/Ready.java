@@ -11,9 +11,9 @@ import java.util.Optional;
  *
  * <ul>
  *   <li><em>disk</em>: make {@link #snapshot()}, {@link #entries()} and {@link #hardState()} durable, entries before
- *       the hard state. Then, on the consensus thread and for every Ready in order, call {@link MemoryLog#store} and
- *       {@link Raft#appended}, and after that send {@link #messagesAfterAppend()}. One fsync may cover several Readies;
- *       it is needed only if one of them has {@link #mustSync()}.
+ *       the hard state. Then, on the consensus thread and for every Ready in order, call {@link Raft#appended}, and
+ *       after that send {@link #messagesAfterAppend()}. One fsync may cover several Readies; it is needed only if one
+ *       of them has {@link #mustSync()}.
  *   <li><em>network</em>: send {@link #messages()} immediately, without waiting for the disk: the leader and its
  *       followers write their logs in parallel.
  *   <li><em>state machine</em>: apply {@link #committedEntries()}, call {@link Raft#applyConfChange} for each
@@ -29,49 +29,46 @@ public final class Ready {
     private final Optional<SoftState> softState;
     private final Optional<HardState> hardState;
     private final boolean mustSync;
-    private final LogWork work;
+    private final RaftLog.Write write;
+    private final List<Entry> committed;
     private final Outbox.Mail mail;
     private final boolean repeats;
     private final List<ReadState> readStates;
-    private final Acknowledgement acknowledgement;
+    private final long sequence;
 
     Ready(
             Optional<SoftState> softState,
             Optional<HardState> hardState,
             boolean mustSync,
-            LogWork work,
+            RaftLog.Write write,
+            List<Entry> committed,
             Outbox.Mail mail,
             boolean repeats,
             List<ReadState> readStates,
-            Acknowledgement acknowledgement) {
+            long sequence) {
         this.softState = softState;
         this.hardState = hardState;
         this.mustSync = mustSync;
-        this.work = work;
+        this.write = write;
+        this.committed = committed;
         this.mail = mail;
         this.repeats = repeats;
         this.readStates = List.copyOf(readStates);
-        this.acknowledgement = acknowledgement;
+        this.sequence = sequence;
     }
 
-    /** The entries to write and to apply. */
-    record LogWork(Optional<Snapshot> snapshot, List<Entry> entries, List<Entry> committed) {}
+    /** Returns the number of this Ready; the first one has 1. */
+    long sequence() {
+        return sequence;
+    }
 
-    /**
-     * The data for {@link Raft#appended}, which callers do not need.
-     *
-     * @param sequence the number of the Ready
-     * @param term the term in which it was created
-     * @param lastIndex the last index that is durable with it
-     * @param lastTerm the term of that entry
-     * @param snapshotIndex the index of the snapshot, 0 if there is none
-     * @param toSelf messages of the member to itself, for when the Ready is durable: its own vote
-     */
-    record Acknowledgement(
-            long sequence, long term, long lastIndex, long lastTerm, long snapshotIndex, List<Message> toSelf) {}
+    RaftLog.Write write() {
+        return write;
+    }
 
-    Acknowledgement acknowledgement() {
-        return acknowledgement;
+    /** Returns the messages of the member to itself, for when this Ready is durable: its own vote. */
+    List<Message> toSelf() {
+        return mail.toSelf();
     }
 
     /** Returns leader and role, if either changed. */
@@ -94,12 +91,12 @@ public final class Ready {
      * are obsolete.
      */
     public Optional<Snapshot> snapshot() {
-        return work.snapshot();
+        return write.snapshot();
     }
 
     /** Returns the entries to append. They replace existing entries from the same index on. */
     public List<Entry> entries() {
-        return work.entries();
+        return write.entries();
     }
 
     /**
@@ -119,7 +116,7 @@ public final class Ready {
 
     /** Returns the entries to apply, which are durable on this member and follow those of earlier Readies. */
     public List<Entry> committedEntries() {
-        return work.committed();
+        return committed;
     }
 
     /** Returns the linearizable reads whose index is known now. */
@@ -133,11 +130,7 @@ public final class Ready {
      * repeats the previous one can wait, too: the leader needs it only if the previous one was lost.
      */
     public boolean canWait() {
-        return !mustSync
-                && snapshot().isEmpty()
-                && entries().isEmpty()
-                && repeats
-                && acknowledgement.toSelf().isEmpty();
+        return !mustSync && snapshot().isEmpty() && entries().isEmpty() && repeats && toSelf().isEmpty();
     }
 
     /** Returns whether there is data to save, or a message that waits for saved data. */
@@ -146,6 +139,6 @@ public final class Ready {
                 || snapshot().isPresent()
                 || !entries().isEmpty()
                 || !messagesAfterAppend().isEmpty()
-                || !acknowledgement.toSelf().isEmpty();
+                || !toSelf().isEmpty();
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The behaviour of a member in its current role. By default, messages are ignored. Only messages of the current term,
- * or of no term, get here.
+ * The behaviour of a member in its current role. By default, messages are ignored. Only those that {@link TermRules}
+ * admits get here.
  */
 abstract sealed class RoleBehavior implements Message.Handler<Outcome> permits Follower, Candidate, Leader {
     final Consensus consensus;
@@ -22,11 +22,11 @@ abstract sealed class RoleBehavior implements Message.Handler<Outcome> permits F
     /** Proposes commands. */
     abstract Outcome propose(List<Bytes> payloads);
 
-    /** Called when the log is durable up to {@link RaftLog#stableIndex}. */
-    void stable() {}
+    /** Called when the log is durable up to {@link RaftLog#durableIndex}. */
+    void logWritten() {}
 
     /**
-     * Called when the state machine has applied up to {@link RaftLog#applied}.
+     * Called when the state machine has applied up to {@link ApplyWindow#applied}.
      *
      * @param payloadBytes the payload size of the newly applied entries
      */

@@ -2,7 +2,8 @@
 /**
  * Raft consensus as a deterministic state machine: its input is step, tick and propose, its output is one immutable
  * Ready. Called by the member's loop and by the simulator, on one thread. It has no threads, clocks, files, sockets or
- * randomness of its own. Messages and entries correspond to etcd's {@code raftpb}.
+ * randomness of its own. The protocol and the behaviour are those of etcd-io/raft, and messages and entries correspond
+ * to its {@code raftpb}.
  *
  * <p>Comments cite the "paper", <i>In Search of an Understandable Consensus Algorithm (Extended Version)</i> by Ongaro
  * and Ousterhout, and the "thesis", <i>Consensus: Bridging Theory and Practice</i> by Ongaro. "Own rule" marks what

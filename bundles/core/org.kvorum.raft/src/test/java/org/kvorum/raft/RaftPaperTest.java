@@ -15,7 +15,7 @@ import org.kvorum.bytes.Bytes;
 class RaftPaperTest {
     private static final int ELECTION = 10;
 
-    private final MemoryLog log = new MemoryLog();
+    private final RaftLog log = new RaftLog();
     private final List<Message> sent = new ArrayList<>();
     private Raft raft = member(3);
 
@@ -24,7 +24,7 @@ class RaftPaperTest {
         for (long id = 1; id <= voters; id++) {
             ids.add(id);
         }
-        log.setConfState(ConfState.of(ids, List.of()));
+        log.loadMembership(ConfState.of(ids, List.of()));
         return start(1);
     }
 
@@ -37,7 +37,6 @@ class RaftPaperTest {
         while (raft.hasReady()) {
             var ready = raft.ready();
             sent.addAll(ready.messages());
-            log.store(ready);
             raft.appended(ready);
             sent.addAll(ready.messagesAfterAppend());
             ready.committedEntries().forEach(entry -> raft.applied(entry.index()));
@@ -60,9 +59,9 @@ class RaftPaperTest {
 
     private void has(long... terms) {
         for (long term : terms) {
-            log.append(List.of(Entry.normal(term, log.lastIndex() + 1, Bytes.EMPTY)));
+            log.loadEntries(List.of(Entry.normal(term, log.durableIndex() + 1, Bytes.EMPTY)));
         }
-        log.setHardState(new HardState(log.term(log.lastIndex()), 0, 0));
+        log.loadHardState(new HardState(log.term(log.durableIndex()), 0, 0));
         raft = start(1);
     }
 
@@ -111,7 +110,7 @@ class RaftPaperTest {
         handle();
         assertThat(role()).isEqualTo(RaftRole.CANDIDATE);
         assertThat(raft.status().hardState().term()).isPositive();
-        assertThat(log.hardState().vote()).isEqualTo(1);
+        assertThat(log.savedHardState().vote()).isEqualTo(1);
         assertThat(sent)
                 .filteredOn(message -> message instanceof Message.VoteRequest)
                 .hasSizeGreaterThanOrEqualTo(2);
@@ -278,7 +277,7 @@ class RaftPaperTest {
     private boolean granted(long lastTerm, long lastIndex) {
         raft = start(1);
         var answer = step(new Message.VoteRequest(1, 2, 9, lastIndex, lastTerm, false, false));
-        log.setHardState(new HardState(2, 0, 0));
+        log.loadHardState(new HardState(2, 0, 0));
         return ((Message.VoteResponse) answer.get(0)).granted();
     }
 
@@ -298,7 +297,7 @@ class RaftPaperTest {
     void newLeaderBeginsWithAnEntryOfItsTerm() {
         has(1, 2);
         lead();
-        assertThat(log.lastIndex()).isEqualTo(3);
+        assertThat(log.durableIndex()).isEqualTo(3);
         assertThat(log.term(3)).isEqualTo(3);
         assertThat(raft.status().peers().values())
                 .as("it first probes the others at the end of its own log")
@@ -315,7 +314,7 @@ class RaftPaperTest {
         assertThat(step(new Message.InstallSnapshot(1, 2, 4, snapshot)))
                 .containsExactly(new Message.AppendAccepted(2, 1, 4, 9));
         assertThat(log.firstIndex()).isEqualTo(10);
-        assertThat(log.lastIndex()).isEqualTo(9);
+        assertThat(log.durableIndex()).isEqualTo(9);
         assertThat(raft.status().confState()).isEqualTo(snapshot.confState());
     }
 
@@ -324,7 +323,7 @@ class RaftPaperTest {
         has(1, 1, 1);
         var snapshot = new Snapshot(2, 1, ConfState.of(List.of(1L, 2L, 3L), List.of()), Bytes.EMPTY);
         step(new Message.InstallSnapshot(1, 2, 1, snapshot));
-        assertThat(log.lastIndex()).isEqualTo(3);
+        assertThat(log.durableIndex()).isEqualTo(3);
         assertThat(raft.status().hardState().commit()).isEqualTo(2);
     }
 
@@ -335,7 +334,7 @@ class RaftPaperTest {
         assertThat(step(new Message.InstallSnapshot(1, 2, 4, foreign)))
                 .as("made before this member was added")
                 .containsExactly(new Message.AppendAccepted(2, 1, 4, 0));
-        assertThat(log.lastIndex()).isEqualTo(2);
+        assertThat(log.durableIndex()).isEqualTo(2);
     }
 
     @Test
@@ -344,10 +343,8 @@ class RaftPaperTest {
         var entry = new Entry(1, 1, EntryType.CONF_CHANGE, RaftCodec.encode(change));
         raft.step(new Message.Append(1, 2, 1, 0, 0, List.of(entry), 1));
         var behind = raft.ready();
-        log.store(behind);
         raft.appended(behind);
         var toApply = raft.ready();
-        log.store(toApply);
         raft.appended(toApply);
         assertThat(toApply.committedEntries()).hasSize(1);
 

@@ -12,10 +12,10 @@ import org.kvorum.bytes.Bytes;
 
 /** The interface to the driver: what a Ready contains, and when. */
 class RaftTest {
-    private final MemoryLog log = new MemoryLog();
+    private final RaftLog log = new RaftLog();
 
     private Raft loneVoter() {
-        log.setConfState(ConfState.of(List.of(1L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L), List.of()));
         return new Raft(RaftConfig.of(1, new Random(1)), log);
     }
 
@@ -26,7 +26,6 @@ class RaftTest {
     }
 
     private void save(Raft raft, Ready ready) {
-        log.store(ready);
         raft.appended(ready);
         for (var entry : ready.committedEntries()) {
             raft.applied(entry.index());
@@ -63,7 +62,7 @@ class RaftTest {
 
     @Test
     void candidateNeedsItsOwnDurableVote() {
-        log.setConfState(ConfState.of(List.of(1L, 2L, 3L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L, 2L, 3L), List.of()));
         var raft = new Raft(RaftConfig.of(1, new Random(1)).withElections(false, true), log);
         raft.campaign();
         var election = raft.ready();
@@ -106,17 +105,15 @@ class RaftTest {
         var second = raft.ready();
         assertThat(raft.status().hardState().commit()).isEqualTo(1);
 
-        log.store(first);
         raft.appended(first);
         assertThat(raft.status().hardState().commit()).isEqualTo(2);
-        log.store(second);
         raft.appended(second);
         assertThat(raft.status().hardState().commit()).isEqualTo(3);
     }
 
     @Test
     void onlyARepeatedConfirmationCanWait() {
-        log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L, 2L), List.of()));
         var raft = new Raft(RaftConfig.of(2, new Random(1)), log);
         raft.step(new Message.Append(2, 1, 1, 0, 0, List.of(Entry.normal(1, 1, Bytes.utf8("a"))), 0));
         var write = raft.ready();
@@ -153,8 +150,8 @@ class RaftTest {
                 new ConfChange(0, ConfChangeType.ADD_NODE, 2, Bytes.utf8("two"))));
         assertThat(bootstrap.entries()).extracting(Entry::index).containsExactly(1L, 2L);
         assertThat(bootstrap.hardState()).isEqualTo(new HardState(1, 0, 2));
-        log.append(bootstrap.entries());
-        log.setHardState(bootstrap.hardState());
+        log.loadEntries(bootstrap.entries());
+        log.loadHardState(bootstrap.hardState());
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         assertThat(raft.campaign()).isNotEqualTo(Outcome.ACCEPTED);
 
@@ -170,7 +167,7 @@ class RaftTest {
 
     @Test
     void uncommittedProposalsAreLimitedByBytesWithANamedOutcome() {
-        log.setConfState(ConfState.of(List.of(1L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L), List.of()));
         var raft = new Raft(RaftConfig.of(1, new Random(1)).withBacklog(10, 1 << 20), log);
         raft.campaign();
         finish(raft);
@@ -188,13 +185,12 @@ class RaftTest {
 
     @Test
     void entriesToApplyAreLimitedByBytes() {
-        log.setConfState(ConfState.of(List.of(1L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L), List.of()));
         var raft = new Raft(RaftConfig.of(1, new Random(1)).withBacklog(0, 15), log);
         raft.campaign();
         finish(raft);
         raft.propose(payloads(3));
         var entries = raft.ready();
-        log.store(entries);
         raft.appended(entries);
 
         var first = raft.ready();
@@ -209,10 +205,10 @@ class RaftTest {
 
     @Test
     void restartedMemberContinuesWhereItStopped() {
-        log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
-        log.append(List.of(
+        log.loadMembership(ConfState.of(List.of(1L, 2L), List.of()));
+        log.loadEntries(List.of(
                 Entry.normal(1, 1, Bytes.EMPTY), Entry.normal(1, 2, Bytes.utf8("a")), Entry.normal(2, 3, Bytes.EMPTY)));
-        log.setHardState(new HardState(2, 2, 2));
+        log.loadHardState(new HardState(2, 2, 2));
         var raft = new Raft(RaftConfig.of(1, new Random(1)).withApplied(1), log);
         assertThat(raft.status().hardState()).isEqualTo(new HardState(2, 2, 2));
         var ready = raft.ready();
@@ -224,7 +220,7 @@ class RaftTest {
 
     @Test
     void logShorterThanItsCommitIndexIsCorrupt() {
-        log.setHardState(new HardState(2, 2, 5));
+        log.loadHardState(new HardState(2, 2, 5));
         assertThatThrownBy(() -> new Raft(RaftConfig.of(1, new Random(1)), log))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("commit 5 beyond the last entry 0");
@@ -232,7 +228,7 @@ class RaftTest {
 
     @Test
     void memberThatIsNoVoterDoesNotCampaign() {
-        log.setConfState(ConfState.of(List.of(2L), List.of(1L)));
+        log.loadMembership(ConfState.of(List.of(2L), List.of(1L)));
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         assertThat(raft.campaign()).isEqualTo(Outcome.NOT_A_VOTER);
         assertThat(raft.propose(payloads(1))).isEqualTo(Outcome.NO_LEADER);
@@ -242,17 +238,16 @@ class RaftTest {
 
     @Test
     void singleVoterAnswersReadsImmediatelyAfterACommitInItsTerm() {
-        log.setConfState(ConfState.of(List.of(1L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L), List.of()));
         // After a crash, the entry is still there, but not the information that it was committed and acknowledged.
-        log.append(List.of(Entry.normal(1, 1, Bytes.utf8("acknowledged"))));
-        log.setHardState(new HardState(1, 1, 0));
+        log.loadEntries(List.of(Entry.normal(1, 1, Bytes.utf8("acknowledged"))));
+        log.loadHardState(new HardState(1, 1, 0));
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         raft.campaign();
         save(raft, raft.ready());
         assertThat(raft.readIndex(Bytes.utf8("early"))).isEqualTo(Outcome.ACCEPTED);
         var own = raft.ready();
         assertThat(own.readStates()).isEmpty();
-        log.store(own);
         raft.appended(own);
         assertThat(raft.ready().readStates()).containsExactly(new ReadState(2, Bytes.utf8("early")));
 

@@ -132,7 +132,7 @@ final class ClusterAssembly {
         };
         joining =
                 new Joining(id, options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);
-        long committedAtStart = data.log().hardState().commit();
+        long committedAtStart = data.log().savedHardState().commit();
         authFreshness = () -> {
             if (joining.hasJoined()) {
                 return AuthFreshness.CURRENT;

@@ -461,7 +461,7 @@ final class MemberAssembly {
     private void startExtensions(KvorumMember member) {
         var log = data.log();
         long applied = raft.applied.get();
-        if (extensions.followLog() && log.firstIndex() <= applied && applied <= log.lastIndex()) {
+        if (extensions.followLog() && log.firstIndex() <= applied && applied <= log.durableIndex()) {
             data.forEachEntry(applied, entry -> {
                 long revision = entry.index() == applied ? state.machine.store().revision() : 0;
                 extensions.applied(runtime.options().skippedEntries().asApplied(entry), revision);

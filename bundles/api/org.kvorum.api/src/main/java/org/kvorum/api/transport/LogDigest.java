@@ -7,7 +7,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 
 /**
  * Fingerprints of the last entries of a Raft log. They show whether two logs belong to the same history, which terms
@@ -22,7 +22,7 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
     public static final LogDigest NONE = new LogDigest(0, 0, 0, 1, Bytes.EMPTY);
 
     /** The most entries in a digest. */
-    public static final int ENTRIES_MAX = MemoryLog.CHECKSUMS_MAX;
+    public static final int ENTRIES_MAX = RaftLog.CHECKSUMS_MAX;
 
     /**
      * Computes a digest.

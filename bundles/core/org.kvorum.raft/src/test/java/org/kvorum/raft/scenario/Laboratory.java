@@ -16,11 +16,11 @@ import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Ready;
 
 /** Runs several members with the commands of a notebook. Election timeouts are always the shortest possible ones. */
@@ -32,12 +32,12 @@ final class Laboratory {
 
     private static final class Bench {
         final Raft raft;
-        final MemoryLog log;
+        final RaftLog log;
         final ArrayDeque<Ready> writing = new ArrayDeque<>();
         final ArrayDeque<Entry> applying = new ArrayDeque<>();
         ConfState members;
 
-        Bench(Raft raft, MemoryLog log, ConfState members) {
+        Bench(Raft raft, RaftLog log, ConfState members) {
             this.raft = raft;
             this.log = log;
             this.members = members;
@@ -109,20 +109,21 @@ final class Laboratory {
     private String add(Notebook.Command command) {
         var members = ConfState.of(command.ids("voters"), command.ids("learners"));
         for (long id : command.ids()) {
-            var log = new MemoryLog();
-            log.setConfState(members);
+            var log = new RaftLog();
+            log.loadMembership(members);
             // term:count, term:count, …
             for (var run : command.options().getOrDefault("log", "").split(",", -1)) {
                 if (!run.isEmpty()) {
                     var parts = run.split(":", -1);
                     for (int i = 0; i < Integer.parseInt(parts[1]); i++) {
-                        log.append(List.of(Entry.normal(Long.parseLong(parts[0]), log.lastIndex() + 1, Bytes.EMPTY)));
+                        log.loadEntries(
+                                List.of(Entry.normal(Long.parseLong(parts[0]), log.durableIndex() + 1, Bytes.EMPTY)));
                     }
                 }
             }
             var config = config(id, command).withApplied(command.number("commit", 0));
-            log.setHardState(new org.kvorum.raft.HardState(
-                    command.number("term", log.term(log.lastIndex())), 0, command.number("commit", 0)));
+            log.loadHardState(new org.kvorum.raft.HardState(
+                    command.number("term", log.term(log.durableIndex())), 0, command.number("commit", 0)));
             benches.put(id, new Bench(new Raft(config, log), log, members));
         }
         return "";
@@ -207,7 +208,6 @@ final class Laboratory {
         if (ready == null) {
             return "nothing to write";
         }
-        bench.log.store(ready);
         bench.raft.appended(ready);
         ready.snapshot().ifPresent(snapshot -> bench.members = snapshot.confState());
         mail.addAll(ready.messagesAfterAppend());
@@ -332,9 +332,9 @@ final class Laboratory {
 
     private String log(Notebook.Command command) {
         var log = bench(command.number(0)).log;
-        if (log.lastIndex() < log.firstIndex()) {
+        if (log.durableIndex() < log.firstIndex()) {
             return "empty";
         }
-        return Trace.of(log.entries(log.firstIndex(), log.lastIndex() + 1, Long.MAX_VALUE));
+        return Trace.of(log.entries(log.firstIndex(), log.durableIndex() + 1, Long.MAX_VALUE));
     }
 }

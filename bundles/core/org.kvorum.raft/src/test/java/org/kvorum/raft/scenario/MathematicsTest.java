@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.raft.Majority;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 
 /** Tests quorums and membership changes without running members. */
 class MathematicsTest {
@@ -68,7 +68,7 @@ class MathematicsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("memberships")
     void membershipsFollowFromEachOtherAsWrittenDown(Path notebook) {
-        var raft = new Raft(RaftConfig.of(1, new SplittableRandom(1)), new MemoryLog());
+        var raft = new Raft(RaftConfig.of(1, new SplittableRandom(1)), new RaftLog());
         Notebook.check(
                 notebook,
                 command -> Trace.of(raft.applyConfChange(

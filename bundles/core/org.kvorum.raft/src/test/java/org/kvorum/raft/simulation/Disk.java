@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 import org.kvorum.raft.BootstrapEntries;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 
@@ -83,12 +83,12 @@ final class Disk {
         return state;
     }
 
-    MemoryLog restartLog(StateMachine state, long bytesMax) {
-        var log = new MemoryLog(bytesMax);
-        log.applySnapshot(base);
-        log.append(entries);
-        log.setHardState(hardState);
-        log.setConfState(state.members());
+    RaftLog restartLog(StateMachine state, long bytesMax) {
+        var log = new RaftLog(bytesMax);
+        log.loadSnapshot(base);
+        log.loadEntries(entries);
+        log.loadHardState(hardState);
+        log.loadMembership(state.members());
         return log;
     }
 

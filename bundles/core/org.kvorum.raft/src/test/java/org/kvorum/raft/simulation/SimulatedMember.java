@@ -14,11 +14,11 @@ import org.kvorum.raft.BootstrapEntries;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.RaftStatus;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
@@ -33,7 +33,7 @@ final class SimulatedMember {
     private final Disk disk = new Disk();
 
     private boolean running;
-    private MemoryLog log = new MemoryLog();
+    private RaftLog log = new RaftLog();
     private Raft raft;
     private StateMachine state = new StateMachine();
     private final ArrayDeque<Ready> writing = new ArrayDeque<>();
@@ -134,7 +134,6 @@ final class SimulatedMember {
         }
         disk.write(ready);
         ready.hardState().ifPresent(durable -> invariants.voted(id, durable));
-        log.store(ready);
         raft.appended(ready);
         ready.messagesAfterAppend().forEach(this::send);
         ready.snapshot().ifPresent(applying::add);

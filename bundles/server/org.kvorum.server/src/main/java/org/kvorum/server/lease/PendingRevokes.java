@@ -7,7 +7,7 @@ import org.kvorum.command.Envelope;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 
 /**
  * Looks for revokes of leases among the entries that are committed but not applied. Belongs to the loop of the
@@ -17,11 +17,11 @@ public final class PendingRevokes {
     /** The most bytes of entries that one call reads, so that it does not block the loop. */
     private static final long STEP_BYTES_MAX = 16L << 20;
 
-    private final MemoryLog log;
+    private final RaftLog log;
     private final LongSupplier appliedIndex;
     private long checked;
 
-    public PendingRevokes(MemoryLog log, LongSupplier appliedIndex) {
+    public PendingRevokes(RaftLog log, LongSupplier appliedIndex) {
         this.log = log;
         this.appliedIndex = appliedIndex;
     }
@@ -29,8 +29,8 @@ public final class PendingRevokes {
     /** Returns an index up to which every revoke is applied. It is at least the applied index. */
     public long appliedUpTo() {
         checked = Math.max(checked, appliedIndex.getAsLong());
-        // The durable commit index is the limit: later entries of the durable log may have been replaced in memory.
-        long last = Math.min(log.hardState().commit(), log.lastIndex());
+        // Entries after the commit index may still be replaced.
+        long last = Math.min(log.savedHardState().commit(), log.durableIndex());
         if (log.firstInMemory() <= checked + 1 && checked < last) {
             for (var entry : log.entries(checked + 1, last + 1, STEP_BYTES_MAX)) {
                 if (mayRevoke(entry)) {

@@ -21,10 +21,10 @@ import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Outcome;
 import org.kvorum.raft.Raft;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.RaftRole;
 import org.kvorum.raft.RaftStatus;
 import org.kvorum.raft.Ready;
@@ -46,7 +46,7 @@ import org.kvorum.raft.SoftState;
 public final class ConsensusLoop {
     private final EventLoop loop;
     private final Raft raft;
-    private final MemoryLog log;
+    private final RaftLog log;
     private final Duration tickInterval;
     private final FailPoints failPoints;
 
@@ -74,7 +74,7 @@ public final class ConsensusLoop {
             long memberId,
             EventLoop loop,
             Raft raft,
-            MemoryLog log,
+            RaftLog log,
             LogReads reads,
             MemoryBudget memory,
             Duration tickInterval,
@@ -149,7 +149,7 @@ public final class ConsensusLoop {
     }
 
     /** Returns the log, for tests of invariants. It belongs to the loop. */
-    public MemoryLog log() {
+    public RaftLog log() {
         return log;
     }
 
@@ -313,9 +313,6 @@ public final class ConsensusLoop {
     private void acknowledge(Ready ready) {
         if (ready.snapshot().isPresent()) {
             failPoints.reach(FailPoint.RAFT_BEFORE_APPLY_SNAP);
-        }
-        log.store(ready);
-        if (ready.snapshot().isPresent()) {
             output.install(ready.snapshot().get());
             failPoints.reach(FailPoint.RAFT_AFTER_APPLY_SNAP);
         }
@@ -452,7 +449,7 @@ public final class ConsensusLoop {
                 && !writes.isClusterStuck()
                 && 0 < hard.commit()
                 && log.firstIndex() - 1 <= hard.commit()
-                && hard.commit() <= log.lastIndex()
+                && hard.commit() <= log.durableIndex()
                 && log.term(hard.commit()) == hard.term();
         view = new ConsensusView(hard.term(), soft.leader(), soft.role(), hard.commit(), decidesAlone);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +22,7 @@ public final class LogReads {
     /** How often an entry is read, once a tick, before an I/O error counts as permanent. */
     static final int ATTEMPTS_MAX = 100;
 
-    private final MemoryLog log;
+    private final RaftLog log;
     private final Wal wal;
     private final Executor reader;
     private final Consumer<Throwable> failure;
@@ -41,7 +41,7 @@ public final class LogReads {
      * @param reader runs the reads, which block
      * @param failure called if an entry cannot be read, and no snapshot replaces it
      */
-    public LogReads(MemoryLog log, Wal wal, Executor reader, Consumer<Throwable> failure) {
+    public LogReads(RaftLog log, Wal wal, Executor reader, Consumer<Throwable> failure) {
         this.log = log;
         this.wal = wal;
         this.reader = reader;

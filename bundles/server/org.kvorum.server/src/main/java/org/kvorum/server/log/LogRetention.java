@@ -8,9 +8,9 @@ import org.kvorum.api.transport.LogDigest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.PeerStatus;
 import org.kvorum.raft.Raft;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Snapshot;
 
 /** Decides which entries stay in the log. Raft loop. */
@@ -25,14 +25,14 @@ final class LogRetention {
     private static final int LONE_ENTRIES_MAX = 1000;
 
     private final Raft raft;
-    private final MemoryLog log;
+    private final RaftLog log;
 
     /** The index up to which the log would be compacted if no follower were behind. */
     private long dueIndex;
 
     private LongSupplier neededAfter = () -> Long.MAX_VALUE;
 
-    LogRetention(Raft raft, MemoryLog log) {
+    LogRetention(Raft raft, RaftLog log) {
         this.raft = raft;
         this.log = log;
     }
@@ -40,21 +40,20 @@ final class LogRetention {
     /** Returns the entries that are still in memory, from an index on. */
     List<Entry> entries(long fromIndex, int countMax) {
         long from = Math.max(fromIndex, log.firstInMemory());
-        long end = Math.min(log.lastIndex(), from + countMax - 1) + 1;
-        return from < end ? log.entries(from, end, SHOWN_BYTES_MAX) : List.of();
+        long end = Math.min(log.durableIndex(), from + countMax - 1) + 1;
+        return log.entries(from, end, SHOWN_BYTES_MAX);
     }
 
     ConsensusLoop.Tail tail(int countMax) {
-        long before = Math.max(log.firstIndex() - 1, log.lastIndex() - countMax);
+        long before = Math.max(log.firstIndex() - 1, log.durableIndex() - countMax);
         long whole = Math.max(before + 1, log.firstInMemory());
         var fingerprints = new ArrayList<Long>();
         for (long index = before; index < whole; index++) {
             fingerprints.add(LogDigest.fingerprint(log.term(index), log.evictedChecksum(index)));
         }
-        List<Entry> entries =
-                whole <= log.lastIndex() ? log.entries(whole, log.lastIndex() + 1, Long.MAX_VALUE) : List.of();
+        var entries = log.entries(whole, log.durableIndex() + 1, Long.MAX_VALUE);
         return new ConsensusLoop.Tail(
-                before, fingerprints, List.copyOf(entries), log.hardState().commit());
+                before, fingerprints, entries, log.savedHardState().commit());
     }
 
     /**

@@ -48,9 +48,9 @@ import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.log.RequestIds;
 import org.kvorum.server.offline.Offline;
@@ -219,7 +219,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
             }
             var content = openLog(start);
             long changes;
-            MemoryLog memory;
+            RaftLog memory;
             try {
                 memory = Bootstrap.log(
                         start,

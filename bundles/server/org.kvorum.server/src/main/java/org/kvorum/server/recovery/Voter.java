@@ -32,10 +32,10 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.ReadState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
@@ -80,7 +80,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
      * @param start the snapshot before the entries
      * @param membership the members at that snapshot
      */
-    record Log(WalSnapshot start, WalRecovery content, MemoryLog memory, Membership membership) {}
+    record Log(WalSnapshot start, WalRecovery content, RaftLog memory, Membership membership) {}
 
     /**
      * Connects to the other members; owns the WAL and the peer port from now on.

@@ -23,7 +23,7 @@ import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.runtime.MemberRuntime;
@@ -345,22 +345,22 @@ public final class Bootstrap {
     }
 
     /** Returns the log in memory with these contents. */
-    public static MemoryLog log(
+    public static RaftLog log(
             WalSnapshot start,
             List<Entry> entries,
             HardState hardState,
             long applied,
             Membership membership,
             MemoryBudget memory) {
-        var log = new MemoryLog(memory.part(Share.LOG));
+        var log = new RaftLog(memory.part(Share.LOG));
         if (start.index() != 0) {
-            log.applySnapshot(new Snapshot(start.index(), start.term(), start.confState(), Bytes.EMPTY));
+            log.loadSnapshot(new Snapshot(start.index(), start.term(), start.confState(), Bytes.EMPTY));
         }
-        log.append(entries);
+        log.loadEntries(entries);
         // An applied entry was committed, even if the crash came before the hard state with that commit index was on
         // disk.
-        log.setHardState(new HardState(hardState.term(), hardState.vote(), Math.max(hardState.commit(), applied)));
-        log.setConfState(membership.confState());
+        log.loadHardState(new HardState(hardState.term(), hardState.vote(), Math.max(hardState.commit(), applied)));
+        log.loadMembership(membership.confState());
         return log;
     }
 }

@@ -11,7 +11,7 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.server.state.StateFiles;
 
 /**
@@ -40,7 +40,7 @@ public record MemberData(
         long clusterId,
         AutoCloseable lock,
         Wal wal,
-        MemoryLog log,
+        RaftLog log,
         Backend backend,
         StateFiles files,
         Hints hints,
@@ -53,7 +53,7 @@ public record MemberData(
         Runnable accept) {
     /** Returns whether the log has no entry of a leader: a bootstrap and a restore write the first term. */
     public boolean hasNewLog() {
-        return log.term(log.lastIndex()) <= 1;
+        return log.term(log.durableIndex()) <= 1;
     }
 
     /**

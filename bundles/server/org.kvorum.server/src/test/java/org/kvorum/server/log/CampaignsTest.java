@@ -14,10 +14,10 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.ReadState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
@@ -36,8 +36,8 @@ final class CampaignsTest {
         var simulation = new Simulation(1);
         var members = new ArrayList<ConsensusLoop>();
         for (int id = 1; id <= 3; id++) {
-            var log = new MemoryLog();
-            log.setConfState(ConfState.of(List.of(1L, 2L, 3L), List.of()));
+            var log = new RaftLog();
+            log.loadMembership(ConfState.of(List.of(1L, 2L, 3L), List.of()));
             var loop = simulation.newEnvironment("m" + id).newEventLoop("raft", failure -> {});
             var raft = new Raft(RaftConfig.of(id, new Random(id)), log);
             var member = ConsensusLoops.of(id, loop, raft, log, Duration.ofMillis(100), FailPoints.NONE);

@@ -18,11 +18,11 @@ import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.ReadState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
@@ -32,13 +32,13 @@ import org.kvorum.raft.SoftState;
 final class ConsensusLoopTest implements ConsensusOutput {
     private static final int MANY = 1200;
 
-    private final MemoryLog log = new MemoryLog();
+    private final RaftLog log = new RaftLog();
     private ConsensusLoop loop;
     private long committed;
 
     @BeforeEach
     void lead() {
-        log.setConfState(ConfState.of(List.of(1L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L), List.of()));
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         loop = ConsensusLoops.of(1, new InlineEventLoop(), raft, log, Duration.ofMillis(100), FailPoints.NONE);
         loop.attach(this);
@@ -73,8 +73,8 @@ final class ConsensusLoopTest implements ConsensusOutput {
     @Test
     void aChangeOfTheMembersRightAfterASnapshotIsNotLost() {
         var simulation = new Simulation(1);
-        var behind = new MemoryLog();
-        behind.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
+        var behind = new RaftLog();
+        behind.loadMembership(ConfState.of(List.of(1L, 2L), List.of()));
         loop = ConsensusLoops.of(
                 1,
                 simulation.newEnvironment("follower").newEventLoop("raft", failure -> {}),

@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 
 final class InboxTest {
     @Test
     void limitsTheBytesThatWaitAndThatOneDrainAppends() {
-        var log = new MemoryLog();
-        log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
+        var log = new RaftLog();
+        log.loadMembership(ConfState.of(List.of(1L, 2L), List.of()));
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         var inbox = new Inbox(100_000, () -> {});
         for (int i = 0; i < 20; i++) {

@@ -12,11 +12,11 @@ import org.kvorum.api.wal.Wal;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.RaftLog;
 
 /** A WAL whose reads fail. */
 final class LogReadsTest {
-    private final MemoryLog log = new MemoryLog(1);
+    private final RaftLog log = new RaftLog(1);
     private final List<Throwable> failures = new ArrayList<>();
     private final Wal wal = (Wal) Proxy.newProxyInstance(
             Wal.class.getClassLoader(), new Class<?>[] {Wal.class}, (proxy, method, arguments) -> {
@@ -25,7 +25,7 @@ final class LogReadsTest {
     private final LogReads reads = new LogReads(log, wal, Runnable::run, failures::add);
 
     LogReadsTest() {
-        log.append(List.of(Entry.normal(1, 1, Bytes.EMPTY), Entry.normal(1, 2, Bytes.EMPTY)));
+        log.loadEntries(List.of(Entry.normal(1, 1, Bytes.EMPTY), Entry.normal(1, 2, Bytes.EMPTY)));
     }
 
     @Test

@@ -14,10 +14,10 @@ import org.kvorum.raft.ConfState;
 import org.kvorum.raft.DivergedLogError;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 
 final class LogRetentionTest {
     @Test
@@ -25,8 +25,8 @@ final class LogRetentionTest {
         var random = new Random(1);
         var noise = new byte[1 << 16];
         random.nextBytes(noise);
-        var log = new MemoryLog(10_000);
-        log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
+        var log = new RaftLog(10_000);
+        log.loadMembership(ConfState.of(List.of(1L, 2L), List.of()));
         var model = new ArrayList<>(List.of(Entry.normal(0, 0, Bytes.EMPTY)));
         for (int term = 2; term < 30; term++) {
             // A new leader replaces some entries.
@@ -37,8 +37,8 @@ final class LogRetentionTest {
                 model.add(Entry.normal(
                         term, model.size(), Bytes.wrap(noise).slice(start, start + random.nextInt(8, 400))));
             }
-            log.append(model.subList(from, model.size()));
-            log.setHardState(new HardState(term, 0, 0));
+            log.loadEntries(model.subList(from, model.size()));
+            log.loadHardState(new HardState(term, 0, 0));
             var raft = new Raft(RaftConfig.of(1, random), log);
 
             var digest = new LogRetention(raft, log).tail(LogDigest.ENTRIES_MAX).digest(7, 1);

@@ -21,9 +21,9 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.HardState;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 import org.slf4j.helpers.NOPLogger;
@@ -33,7 +33,7 @@ final class LogWriterTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Runnable> timers = new ArrayList<>();
     private final List<String> calls = new ArrayList<>();
-    private final MemoryLog log = new MemoryLog();
+    private final RaftLog log = new RaftLog();
     private final Simulation background = new Simulation(1);
     private long savedCommit;
     private int stepsToReclaim = 3;
@@ -41,7 +41,7 @@ final class LogWriterTest {
     private final LogWriter writer;
 
     LogWriterTest() {
-        log.setConfState(ConfState.of(List.of(1L), List.of()));
+        log.loadMembership(ConfState.of(List.of(1L), List.of()));
         raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         writer = new LogWriter(
                 recorder(EventLoop.class),
@@ -78,7 +78,6 @@ final class LogWriterTest {
     }
 
     private void acknowledge(Ready ready) {
-        log.store(ready);
         raft.appended(ready);
     }
 

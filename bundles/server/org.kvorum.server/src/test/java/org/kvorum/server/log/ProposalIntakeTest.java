@@ -14,11 +14,11 @@ import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 
 /** Proposals that must wait. */
 final class ProposalIntakeTest {
@@ -28,8 +28,8 @@ final class ProposalIntakeTest {
     private final ProposalIntake intake = intake();
 
     private static ProposalIntake intake() {
-        var log = new MemoryLog();
-        log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
+        var log = new RaftLog();
+        log.loadMembership(ConfState.of(List.of(1L, 2L), List.of()));
         return new ProposalIntake(1, new Raft(RaftConfig.of(1, new Random(1)), log), 4 << 20, id -> false);
     }
 
@@ -58,8 +58,8 @@ final class ProposalIntakeTest {
     @Test
     void limitsTheBytesOfForwardedProposalsAndOfTheMessagesThatForwardThem() {
         var random = new Random(1);
-        var log = new MemoryLog();
-        log.setConfState(ConfState.of(List.of(1L, 2L, 3L), List.of()));
+        var log = new RaftLog();
+        log.loadMembership(ConfState.of(List.of(1L, 2L, 3L), List.of()));
         var raft = new Raft(RaftConfig.of(1, random), log);
         var follower = new ProposalIntake(1, raft, 4 << 20, id -> false);
         for (int i = 0; i < 100; i++) {
@@ -90,12 +90,12 @@ final class ProposalIntakeTest {
     void aLeaderAtItsLimitTakesWhatFitsAndLosesNothing() {
         for (int seed = 0; seed < 20; seed++) {
             var random = new Random(seed);
-            var log = new MemoryLog();
-            log.setConfState(ConfState.of(List.of(1L), List.of()));
+            var log = new RaftLog();
+            log.loadMembership(ConfState.of(List.of(1L), List.of()));
             var raft = new Raft(RaftConfig.of(1, random).withBacklog(1000, 1 << 20), log);
             raft.campaign();
             store(raft, log);
-            raft.applied(log.lastIndex());
+            raft.applied(log.durableIndex());
             var leader = new ProposalIntake(1, raft, 4 << 20, id -> false);
             var data = BIG.slice(0, 100);
             for (int i = 0; i < 100; i++) {
@@ -113,21 +113,20 @@ final class ProposalIntakeTest {
             leader.give();
             assertThat(store(raft, log)).isEqualTo(11);
 
-            raft.applied(log.lastIndex());
+            raft.applied(log.durableIndex());
             leader.give();
             assertThat(store(raft, log)).isEqualTo(90);
             assertThat(dropped).isEmpty();
         }
     }
 
-    private static long store(Raft raft, MemoryLog log) {
-        long before = log.lastIndex();
+    private static long store(Raft raft, RaftLog log) {
+        long before = log.durableIndex();
         while (raft.hasReady()) {
             var ready = raft.ready();
-            log.store(ready);
             raft.appended(ready);
         }
-        return log.lastIndex() - before;
+        return log.durableIndex() - before;
     }
 
     private record Dropped(Bytes data, List<ErrorCode> errors) implements Proposal {

@@ -13,10 +13,10 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.ReadState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
@@ -33,8 +33,8 @@ final class StuckDiskTest implements ConsensusOutput {
     private final List<ReadState> reads = new ArrayList<>();
 
     private ConsensusLoop start(Long... voters) {
-        var log = new MemoryLog();
-        log.setConfState(ConfState.of(List.of(voters), List.of()));
+        var log = new RaftLog();
+        log.loadMembership(ConfState.of(List.of(voters), List.of()));
         var loop = ConsensusLoops.of(
                 1,
                 simulation.newEnvironment("member").newEventLoop("raft", failure -> {}),

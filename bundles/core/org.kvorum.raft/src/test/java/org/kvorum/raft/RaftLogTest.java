@@ -11,15 +11,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bytes.Bytes;
 
-class MemoryLogTest {
+class RaftLogTest {
     private static final ConfState MEMBERS = ConfState.of(List.of(1L), List.of());
 
-    private final MemoryLog log = new MemoryLog();
+    private final RaftLog log = new RaftLog();
 
     @BeforeEach
     void fiveEntries() {
         for (int i = 1; i <= 5; i++) {
-            log.append(List.of(entry(1, i)));
+            log.loadEntries(List.of(entry(1, i)));
         }
     }
 
@@ -29,17 +29,17 @@ class MemoryLogTest {
 
     @Test
     void largeEntryCountsAsARegion() {
-        var limited = new MemoryLog(4 << 20);
+        var limited = new RaftLog(4 << 20);
         var data = Bytes.wrap(new byte[530_000]);
         for (int index = 1; index <= 10; index++) {
-            limited.append(List.of(Entry.normal(1, index, data)));
+            limited.loadEntries(List.of(Entry.normal(1, index, data)));
         }
         assertThat(limited.firstInMemory()).isEqualTo(7);
     }
 
     @Test
     void newLogBeginsAtOne() {
-        var empty = new MemoryLog();
+        var empty = new RaftLog();
         assertThat(empty.firstIndex()).isEqualTo(1);
         assertThat(empty.lastIndex()).isZero();
         assertThat(empty.term(0)).isZero();
@@ -47,27 +47,27 @@ class MemoryLogTest {
     }
 
     @Test
-    void appendReplacesFromTheFirstIndexOn() {
-        log.append(List.of(entry(2, 4)));
-        assertThat(log.lastIndex()).isEqualTo(4);
+    void loadingReplacesFromTheFirstIndexOn() {
+        log.loadEntries(List.of(entry(2, 4)));
+        assertThat(log.durableIndex()).isEqualTo(4);
         assertThat(log.term(4)).isEqualTo(2);
         assertThat(log.term(3)).isEqualTo(1);
     }
 
     @Test
-    void appendLeavesNoGap() {
-        assertThatThrownBy(() -> log.append(List.of(entry(1, 7)))).isInstanceOf(IllegalArgumentException.class);
+    void loadingLeavesNoGap() {
+        assertThatThrownBy(() -> log.loadEntries(List.of(entry(1, 7)))).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void appendIgnoresCompactedEntries() {
+    void loadingIgnoresCompactedEntries() {
         log.createSnapshot(3, MEMBERS, Bytes.EMPTY);
         log.compact(3);
-        log.append(List.of(entry(1, 2), entry(1, 3), entry(2, 4)));
+        log.loadEntries(List.of(entry(1, 2), entry(1, 3), entry(2, 4)));
         assertThat(log.firstIndex()).isEqualTo(4);
-        assertThat(log.lastIndex()).isEqualTo(4);
-        log.append(List.of(entry(1, 1)));
-        assertThat(log.lastIndex()).isEqualTo(4);
+        assertThat(log.durableIndex()).isEqualTo(4);
+        log.loadEntries(List.of(entry(1, 1)));
+        assertThat(log.durableIndex()).isEqualTo(4);
     }
 
     @Test
@@ -101,14 +101,69 @@ class MemoryLogTest {
     }
 
     @Test
-    void snapshotFromTheLeaderReplacesEverything() {
-        log.applySnapshot(new Snapshot(9, 4, MEMBERS, Bytes.EMPTY));
+    void loadedSnapshotReplacesEverything() {
+        log.loadSnapshot(new Snapshot(9, 4, MEMBERS, Bytes.EMPTY));
         assertThat(log.firstIndex()).isEqualTo(10);
-        assertThat(log.lastIndex()).isEqualTo(9);
+        assertThat(log.durableIndex()).isEqualTo(9);
         assertThat(log.term(9)).isEqualTo(4);
-        assertThat(log.confState()).isEqualTo(MEMBERS);
-        log.applySnapshot(new Snapshot(8, 4, ConfState.EMPTY, Bytes.EMPTY));
+        assertThat(log.initialMembership()).isEqualTo(MEMBERS);
+        log.loadSnapshot(new Snapshot(8, 4, ConfState.EMPTY, Bytes.EMPTY));
         assertThat(log.firstIndex()).isEqualTo(10);
+    }
+
+    @Test
+    void divergenceIsFoundInMemoryAndOnDisk() {
+        var small = new Node(Node.config().withApplied(2), 1).log;
+        var other = Bytes.utf8("other");
+        for (var entry : List.of(entry(3, 2), Entry.normal(4, 3, other), Entry.normal(4, 4, other))) {
+            assertThatThrownBy(() -> small.append(entry)).isInstanceOf(DivergedLogError.class);
+        }
+        log.append(Entry.normal(1, 5, other));
+        assertThat(log.entries(5, 6, 0)).as("term 1 is not compared").containsExactly(entry(1, 5));
+        assertThatThrownBy(() -> log.commitTo(6)).isInstanceOf(LostEntriesError.class);
+    }
+
+    @Test
+    void onlyTheNewestChecksumsAreCompared() {
+        var small = new RaftLog(0);
+        for (int index = 1; index <= RaftLog.CHECKSUMS_MAX + 1; index++) {
+            small.loadEntries(List.of(entry(2, index)));
+        }
+        small.append(Entry.normal(2, 1, Bytes.utf8("other")));
+        assertThatThrownBy(() -> small.append(Entry.normal(2, 2, Bytes.utf8("other"))))
+                .isInstanceOf(DivergedLogError.class);
+    }
+
+    @Test
+    void oldestRequestThatIsStillEvictedIsWanted() {
+        var small = new Node(Node.config(), 1).log;
+        assertThat(List.of(3L, 2L, 1L, 3L))
+                .allMatch(index -> small.entries(index, 5, 99).isEmpty());
+        assertThat(small.wanted()).isEqualTo(3);
+        assertThat(small.evictedBytesAfter(2)).isEqualTo(entry(4, 3).heapBytes());
+        small.append(entry(5, 3));
+        assertThat(small.wanted()).isEqualTo(2);
+        small.lend(2, List.of(), () -> {});
+        assertThat(small.wanted()).isOne();
+    }
+
+    @Test
+    void readStaysWithinLentEntriesUnlessTheyReachTheDurableIndex() {
+        assertThat(readLent(entry(2, 1))).isEmpty();
+        assertThat(readLent(entry(4, 3))).isEmpty();
+        assertThat(readLent(entry(2, 1), entry(2, 2), entry(4, 3))).containsExactly(2L, 3L);
+        assertThat(readLent(entry(2, 2), entry(3, 3), entry(4, 4))).containsExactly(2L);
+        assertThat(readLent(entry(2, 2), entry(4, 3), entry(4, 4))).containsExactly(2L, 3L, 4L, 5L);
+    }
+
+    private static List<Long> readLent(Entry... lent) {
+        var small = new Node(Node.config(), 1).log;
+        small.append(entry(5, 5));
+        List<Long> read = new ArrayList<>();
+        small.lend(lent[0].index(), List.of(lent), () -> small.entries(2, 6, 99)
+                .forEach(entry -> read.add(entry.index())));
+        assertThat(small.fetch(2)).isFalse();
+        return read;
     }
 
     @Test
@@ -136,7 +191,7 @@ class MemoryLogTest {
                     for (int n = random.nextInt(60); 0 < n; n--) {
                         added.add(entry(i, end + added.size()));
                     }
-                    deque.addAll(added);
+                    added.forEach(deque::add);
                     model.addAll(added);
                 }
             }
@@ -147,7 +202,7 @@ class MemoryLogTest {
                 assertThat(deque.get(first + position)).isSameAs(model.get(position));
             }
             if (i % 500 == 0) {
-                assertThat(deque.slice(first, deque.endIndex(), Long.MAX_VALUE)).isEqualTo(model);
+                assertThat(model).allMatch(entry -> deque.get(entry.index()).equals(entry));
             }
         }
     }

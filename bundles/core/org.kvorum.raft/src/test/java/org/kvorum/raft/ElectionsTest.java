@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.raft.Node.config;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.Message.Append;
+import org.kvorum.raft.Message.VoteRequest;
+import org.kvorum.raft.Message.VoteResponse;
+
+class ElectionsTest {
+    private final Node node = new Node();
+
+    private boolean grants(long from, long term, boolean preVote) {
+        var sent = node.step(new VoteRequest(1, from, term, 4, 4, preVote, false));
+        return ((VoteResponse) sent.get(sent.size() - 1)).granted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 4, true", "3, 4, false", "5, 4, true", "9, 3, false", "1, 5, true"})
+    void evenALearnerVotesForAnUpToDateLog(long index, long term, boolean granted) {
+        node.change(ConfChangeType.ADD_LEARNER_NODE, 1);
+        assertThat(node.step(new VoteRequest(1, 2, 6, index, term, true, false)))
+                .containsExactly(new VoteResponse(2, 1, granted ? 6 : 5, true, granted));
+        assertThat(node.raft.hardState()).isEqualTo(new HardState(5, 0, 0));
+        assertThat(node.raft.step(new VoteRequest(1, 2, 6, index, term, false, false)))
+                .isEqualTo(Outcome.ACCEPTED);
+        assertThat(node.raft.ready().messagesAfterAppend()).containsExactly(new VoteResponse(2, 1, 6, false, granted));
+        assertThat(node.raft.hardState()).isEqualTo(new HardState(6, granted ? 2 : 0, 0));
+        assertThat(node.raft.campaign()).isEqualTo(Outcome.NOT_A_VOTER);
+    }
+
+    @Test
+    void aLeaderOrAVoteBindsForOneTerm() {
+        node.following();
+        assertThat(grants(2, 5, false)).isFalse();
+        node.raft.forgetLeader();
+        assertThat(grants(2, 5, false)).isTrue();
+        assertThat(grants(3, 5, false)).isFalse();
+        assertThat(grants(3, 5, true)).isFalse();
+        assertThat(grants(3, 6, true)).isTrue();
+        node.following();
+        assertThat(grants(2, 5, false)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, FOLLOWER", "true, PRE_CANDIDATE"})
+    void onlyARealGrantRestartsTheTimer(boolean preVote, RaftRole role) {
+        for (int i = 0; i < 3; i++) {
+            assertThat(grants(2, 5, preVote)).isTrue();
+            node.tick(9);
+        }
+        assertThat(node.role()).isEqualTo(role);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, false, false, FOLLOWER",
+        "4, false, false, PRE_CANDIDATE",
+        "4, true, false, FOLLOWER",
+        "4, false, true, FOLLOWER"
+    })
+    void refusalsEndTheWaitOfADecliningMember(int refusals, boolean preVote, boolean voted, RaftRole role) {
+        node.raft.declineLeadership(true);
+        assertThat(grants(3, 5, !voted)).isTrue();
+        for (int i = 0; i < refusals; i++) {
+            node.step(new VoteRequest(1, 2, 5, 0, 0, preVote, false));
+        }
+        node.tick(20);
+        assertThat(node.role()).isEqualTo(role);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 5", "false, 6"})
+    void candidateAsksTheOtherVoters(boolean preVote, long term) {
+        var raft = new Node(config().withElections(preVote, true)).raft;
+        assertThat(raft.campaign()).isEqualTo(Outcome.ACCEPTED);
+        var ready = raft.ready();
+        assertThat(ready.messages())
+                .containsExactly(
+                        new VoteRequest(2, 1, 6, 4, 4, preVote, false), new VoteRequest(3, 1, 6, 4, 4, preVote, false));
+        assertThat(ready.toSelf()).containsExactly(new VoteResponse(1, 1, 6, preVote, true));
+        assertThat(raft.hardState().term()).isEqualTo(term);
+    }
+
+    @Test
+    void leaderDoesNotCampaign() {
+        assertThat(node.leading().raft.campaign()).isEqualTo(Outcome.IGNORED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 0, ACCEPTED", "5, 0, CONF_CHANGE_NOT_APPLIED", "5, 4, CONF_CHANGE_NOT_APPLIED", "5, 5, ACCEPTED"})
+    void committedChangeMustBeApplied(long commit, long applied, Outcome outcome) {
+        node.step(new Append(1, 2, 5, 4, 4, List.of(new Entry(5, 5, EntryType.CONF_CHANGE, Bytes.EMPTY)), commit));
+        node.raft.applied(applied);
+        assertThat(node.raft.campaign()).isEqualTo(outcome);
+    }
+
+    @Test
+    void evictedEntryMayBeAChange() {
+        var small = new Node(config(), 1);
+        small.log.commitTo(4);
+        assertThat(small.raft.campaign()).isEqualTo(Outcome.CONF_CHANGE_NOT_APPLIED);
+        assertThat(small.log.wanted()).isZero();
+        small.raft.applied(3);
+        assertThat(small.raft.campaign()).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
+    void onlyAFollowerThatRefusesATransfereeCompetes() {
+        var plain = config().withElections(false, false);
+        assertThat(roleAfter(new Node(plain).following(), 3, true)).isEqualTo(RaftRole.PRE_CANDIDATE);
+        node.raft.declineLeadership(true);
+        assertThat(List.of(
+                        roleAfter(new Node(plain).following(), 3, false),
+                        roleAfter(new Node().following(), 4, true),
+                        roleAfter(new Node().leading(), 3, true),
+                        roleAfter(new Node(), 3, true),
+                        roleAfter(node.following(), 3, true)))
+                .containsOnly(RaftRole.FOLLOWER);
+    }
+
+    private static RaftRole roleAfter(Node voter, long lastIndex, boolean transfer) {
+        voter.step(new VoteRequest(1, 3, 7, lastIndex, 4, false, transfer));
+        return voter.role();
+    }
+}
