@@ -1,34 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import org.kvorum.text.MemberUrl;
 
-/** The URLs of a peer. One of them is in use until it fails. */
+/** The URLs of a peer. They take turns: the first is in use until it fails, and then goes last. Loop only. */
 public final class PeerUrls {
-    private List<MemberUrl> urls;
-    private int picked;
+    private Queue<MemberUrl> turns;
 
-    /** Creates the object with at least one URL. */
     public PeerUrls(List<MemberUrl> urls) {
-        this.urls = List.copyOf(urls);
+        turns = new ArrayDeque<>(urls);
     }
 
-    /** Replaces the URLs. */
-    public void update(List<MemberUrl> changed) {
-        urls = List.copyOf(changed);
-        picked = 0;
+    public void replace(List<MemberUrl> urls) {
+        turns = new ArrayDeque<>(urls);
     }
 
-    /** Returns the URL to use. */
-    public MemberUrl pick() {
-        return urls.get(picked);
+    public MemberUrl inUse() {
+        return turns.element();
     }
 
-    /** Switches to the next URL if the failed one is still in use. */
+    /** Ends the turn of the URL, if it is in use. Several connections may report the same failure. */
     public void failed(MemberUrl url) {
-        if (urls.get(picked).equals(url)) {
-            picked = (picked + 1) % urls.size();
+        if (url.equals(inUse())) {
+            turns.add(turns.remove());
         }
     }
 }

@@ -153,7 +153,7 @@ public final class Peer {
 
     /** Changes the URLs of the peer. */
     public void update(List<MemberUrl> changed) {
-        urls.update(changed);
+        urls.replace(changed);
         dialSoon();
         if (!remote && activity.sinceNanos().isPresent()) {
             prober.urlsChanged();

@@ -69,7 +69,7 @@ final class Pipeline {
 
     private void post(Message message) {
         inFlight++;
-        var url = urls.pick();
+        var url = urls.inUse();
         var bytes = RaftCodec.encode(message);
         var request = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1,

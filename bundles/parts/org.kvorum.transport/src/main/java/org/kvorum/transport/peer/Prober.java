@@ -73,7 +73,7 @@ final class Prober {
         var sent = local.environment().clock().instant();
         var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/raft/probing");
         local.headers().stamp(request.headers());
-        var url = urls.pick();
+        var url = urls.inUse();
         var activeSince = activity.sinceNanos();
         var unused = local.requests()
                 .send(url, request, local.options().readTimeout())

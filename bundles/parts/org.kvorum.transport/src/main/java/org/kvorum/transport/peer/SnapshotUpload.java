@@ -62,7 +62,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
             Consumer<SnapshotUpload> ended) {
         this.peerId = peerId;
         this.local = local;
-        this.url = urls.pick();
+        this.url = urls.inUse();
         this.urls = urls;
         this.activity = activity;
         this.database = database;
@@ -118,7 +118,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
 
     private void askSoon(String failure) {
         urls.failed(url);
-        url = urls.pick();
+        url = urls.inUse();
         var unused = UnexpectedErrors.watched(
                 local.loop().executor().schedule(() -> ask(failure), PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     }

@@ -96,7 +96,7 @@ final class StreamInlet {
         if (closed) {
             return;
         }
-        var url = urls.pick();
+        var url = urls.inUse();
         var initializer = new ChannelInitializer<Channel>() {
             @Override
             protected void initChannel(Channel opened) {
