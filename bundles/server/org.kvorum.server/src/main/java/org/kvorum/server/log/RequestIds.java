@@ -5,27 +5,25 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Generates request ids that are unique in the cluster, also after a restart. An id consists of two bytes of the member
- * id, five bytes of the start time, and a counter in the lowest byte. The counter may overflow into the time, because
- * the time advances faster.
+ * Request ids that are unique in the cluster, also across restarts. Thread-safe and lock-free.
  *
- * <p>The layout follows etcd's package {@code idutil}.
+ * <p>The layout is the same as etcd's. From the top: the low 16 bits of the member id, the low 40 bits of the start
+ * time in milliseconds, and a count of 8 bits. The count carries into the time, but never into the member id.
  */
 public final class RequestIds {
-    private static final int MEMBER_SHIFT = 48;
-    private static final int TIME_BITS = 40;
-    private static final int COUNTER_BITS = 8;
+    private static final long MEMBER_BITS = 0xffffL << 48;
 
-    private final long prefix;
-    private final AtomicLong suffix;
+    private final AtomicLong last;
 
     public RequestIds(long memberId, InstantSource clock) {
-        this.prefix = memberId << MEMBER_SHIFT;
-        this.suffix = new AtomicLong((clock.millis() & ((1L << TIME_BITS) - 1)) << COUNTER_BITS);
+        last = new AtomicLong(withMemberOf(memberId << 48, clock.millis() << 8));
     }
 
-    /** Returns the next id; any thread. */
     public long next() {
-        return prefix | (suffix.incrementAndGet() & ((1L << MEMBER_SHIFT) - 1));
+        return last.updateAndGet(id -> withMemberOf(id, id + 1));
+    }
+
+    private static long withMemberOf(long id, long timeAndCount) {
+        return (id & MEMBER_BITS) | (timeAndCount & ~MEMBER_BITS);
     }
 }

@@ -9,9 +9,19 @@ import org.junit.jupiter.api.Test;
 class RequestIdsTest {
     @Test
     void startsWithTheMemberIdAndIncreases() {
-        var ids = new RequestIds(0x12345678, () -> Instant.ofEpochMilli(0x123456));
-        assertThat(ids.next()).isEqualTo(0x5678_0000_1234_5601L);
-        assertThat(ids.next()).isEqualTo(0x5678_0000_1234_5602L);
+        var ids = new RequestIds(0x7be4c09a, () -> Instant.ofEpochMilli(0x1a3_5f0e_77d2L));
+        assertThat(ids.next()).isEqualTo(0xc09a_a35f_0e77_d201L);
+        assertThat(ids.next()).isEqualTo(0xc09a_a35f_0e77_d202L);
+    }
+
+    @Test
+    void wrapsAroundWithoutChangingTheMemberId() {
+        var ids = new RequestIds(6, () -> Instant.ofEpochMilli((1L << 40) - 1));
+        for (int i = 1; i < 255; i++) {
+            ids.next();
+        }
+        assertThat(ids.next()).isEqualTo(0x0006_ffff_ffff_ffffL);
+        assertThat(ids.next()).isEqualTo(0x0006_0000_0000_0000L);
     }
 
     @Test
