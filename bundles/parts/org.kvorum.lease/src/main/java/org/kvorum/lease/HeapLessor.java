@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class HeapLessor implements Lessor {
     /** The remaining time of a lease that does not expire: the longest possible duration. */
     private static final long FOREVER_SECONDS = Long.MAX_VALUE / SECOND_NANOS;
 
-    private static final long CHECKPOINT_INTERVAL_SECONDS = 300;
+    private static final long CHECKPOINT_INTERVAL_NANOS = 300 * SECOND_NANOS;
 
     /**
      * From this number of leases on, expiry times are spread when leadership changes, so that not all expired leases
@@ -70,8 +71,8 @@ final class HeapLessor implements Lessor {
     private final Map<Bytes, Attachment> attachments = new HashMap<>();
     private final ExpiryHeap expiries = new ExpiryHeap();
 
-    /** The leases to checkpoint. All wait equally long, so a plain queue keeps them in order. */
-    private final ArrayDeque<DueCheckpoint> checkpoints = new ArrayDeque<>();
+    /** The leases that wait for a checkpoint. All wait equally long, so the first is due first. Some may be revoked. */
+    private final ArrayDeque<Lease> waiting = new ArrayDeque<>();
 
     private boolean primary;
 
@@ -125,7 +126,7 @@ final class HeapLessor implements Lessor {
                 lease.deadlineNanos = now + nanos(lease.ttlSeconds);
                 lease.checkNanos = lease.deadlineNanos;
                 expiries.add(lease);
-                queueCheckpoint(lease, now);
+                awaitCheckpoint(lease, lease.leftSeconds(), now);
             }
         }
         persist(lease.toRecord());
@@ -161,8 +162,8 @@ final class HeapLessor implements Lessor {
                 if (lease != null) {
                     lease.checkpointSeconds = checkpoint.remainingTtlSeconds();
                     lease.checkpointProposed = false;
+                    awaitCheckpoint(lease, lease.leftSeconds(), now);
                     changed.add(lease.toRecord());
-                    queueCheckpoint(lease, now);
                 }
             }
         }
@@ -172,6 +173,7 @@ final class HeapLessor implements Lessor {
     @Override
     public synchronized void promote(Duration extension) {
         primary = true;
+        waiting.clear();
         long now = ticker.nanos();
         long start = now + extension.toNanos();
         var sorted = sortedByTimeLeft();
@@ -186,13 +188,10 @@ final class HeapLessor implements Lessor {
             }
             lease.deadlineNanos = deadline;
             lease.checkNanos = deadline;
+            lease.waitingSinceNanos = null;
+            awaitCheckpoint(lease, lease.leftSeconds(), now);
         }
         expiries.reset(sorted);
-        checkpoints.clear();
-        for (var lease : sorted) {
-            lease.checkpointQueued = false;
-            queueCheckpoint(lease, now);
-        }
     }
 
     /** Sorts numbers instead of objects, which is much faster for a million leases. */
@@ -215,7 +214,7 @@ final class HeapLessor implements Lessor {
     public synchronized void demote() {
         primary = false;
         expiries.clear();
-        checkpoints.clear();
+        waiting.clear();
     }
 
     @Override
@@ -308,29 +307,32 @@ final class HeapLessor implements Lessor {
     public synchronized List<LeaseCheckpoint> takeDueCheckpoints(int max) {
         var due = new ArrayList<LeaseCheckpoint>();
         long now = ticker.nanos();
-        while (due.size() < max) {
-            var first = checkpoints.peek();
-            if (first == null || first.dueNanos() - now > 0) {
+        while (due.size() < max && !waiting.isEmpty()) {
+            if (now - Objects.requireNonNull(waiting.element().waitingSinceNanos) < CHECKPOINT_INTERVAL_NANOS) {
                 break;
             }
-            checkpoints.remove();
-            var lease = first.lease();
-            lease.checkpointQueued = false;
-            long left = lease.deadlineNanos - now;
-            if (left <= 0 || leases.get(lease.id) != lease) {
+            var lease = waiting.remove();
+            lease.waitingSinceNanos = null;
+            if (leases.get(lease.id) != lease) {
                 continue;
             }
-            long leftSeconds = (left + SECOND_NANOS - 1) / SECOND_NANOS;
-            if (leftSeconds < lease.ttlSeconds) {
+            long seconds = -Math.floorDiv(now - lease.deadlineNanos, SECOND_NANOS); // rounded up
+            if (seconds > 0 && seconds < lease.ttlSeconds) {
                 lease.checkpointProposed = true;
-                due.add(new LeaseCheckpoint(lease.id, leftSeconds));
+                due.add(new LeaseCheckpoint(lease.id, seconds));
             }
-            // Schedule the next checkpoint here: this one may get lost before it returns from the log.
-            if (leftSeconds > CHECKPOINT_INTERVAL_SECONDS) {
-                enqueueCheckpoint(lease, now);
-            }
+            // The proposal may be lost, so the next interval starts before it is applied.
+            awaitCheckpoint(lease, seconds, now);
         }
         return due;
+    }
+
+    private void awaitCheckpoint(Lease lease, long leftSeconds, long now) {
+        boolean outlastsInterval = nanos(leftSeconds) > CHECKPOINT_INTERVAL_NANOS;
+        if (primary && options.checkpoints() && outlastsInterval && lease.waitingSinceNanos == null) {
+            lease.waitingSinceNanos = now;
+            waiting.add(lease);
+        }
     }
 
     @Override
@@ -377,20 +379,6 @@ final class HeapLessor implements Lessor {
         }
     }
 
-    private void queueCheckpoint(Lease lease, long now) {
-        if (primary
-                && options.checkpoints()
-                && !lease.checkpointQueued
-                && lease.leftSeconds() > CHECKPOINT_INTERVAL_SECONDS) {
-            enqueueCheckpoint(lease, now);
-        }
-    }
-
-    private void enqueueCheckpoint(Lease lease, long now) {
-        lease.checkpointQueued = true;
-        checkpoints.add(new DueCheckpoint(lease, now + nanos(CHECKPOINT_INTERVAL_SECONDS)));
-    }
-
     private void persist(LeaseRecord leaseRecord) {
         backend.put(Bucket.LEASE, leaseRecord.key(), leaseRecord.encode());
     }
@@ -399,8 +387,6 @@ final class HeapLessor implements Lessor {
     private static long nanos(long seconds) {
         return TimeUnit.SECONDS.toNanos(Math.min(seconds, TTL_SECONDS_MAX));
     }
-
-    private record DueCheckpoint(Lease lease, long dueNanos) {}
 
     private record Expiry(long id, long leftNanos) implements Comparable<Expiry> {
         @Override

@@ -25,7 +25,13 @@ final class Lease {
     long checkNanos;
 
     int heapIndex = -1;
-    boolean checkpointQueued;
+
+    /**
+     * Since when the lease has waited for its next checkpoint, if it does. Valid on the primary only. A compressed
+     * reference fits into the object's padding, and a {@code long} does not.
+     */
+    @Nullable
+    Long waitingSinceNanos;
 
     /** Whether a checkpoint may be on its way through the log. */
     boolean checkpointProposed;

@@ -238,6 +238,54 @@ final class HeapLessorTest {
     }
 
     @Test
+    void takesTheOldestCheckpointsFirstAndRepeatsLostOnes() {
+        var lessor = open(true);
+        lessor.promote(Duration.ZERO);
+        for (long id = 5; id > 0; id--) {
+            lessor.grant(id, id == 4 ? 301 : 1000);
+            pass(Duration.ofMillis(500));
+        }
+        lessor.revoke(5);
+        lessor.checkpoint(List.of(new LeaseCheckpoint(3, 0)));
+        pass(Duration.ofMinutes(5));
+        lessor.renew(2);
+        assertThat(lessor.takeDueCheckpoints(1)).containsExactly(new LeaseCheckpoint(3, 699));
+        assertThat(lessor.takeDueCheckpoints(1)).containsExactly(new LeaseCheckpoint(1, 700));
+        pass(Duration.ofMinutes(5).minusNanos(1));
+        assertThat(lessor.takeDueCheckpoints(10)).isEmpty();
+        pass(Duration.ofNanos(1));
+        assertThat(lessor.takeDueCheckpoints(10))
+                .containsExactly(new LeaseCheckpoint(3, 399), new LeaseCheckpoint(2, 700), new LeaseCheckpoint(1, 400));
+    }
+
+    @Test
+    void forgetsDueTimesWhenLeadershipChanges() {
+        var lessor = open(true);
+        lessor.promote(Duration.ZERO);
+        lessor.grant(1, 2000);
+        lessor.grant(2, 1000);
+        pass(Duration.ofMinutes(4));
+        lessor.promote(Duration.ZERO);
+        pass(Duration.ofMinutes(4));
+        assertThat(lessor.takeDueCheckpoints(10)).isEmpty();
+        pass(Duration.ofMinutes(1));
+        var due = lessor.takeDueCheckpoints(10);
+        assertThat(due).containsExactly(new LeaseCheckpoint(2, 700), new LeaseCheckpoint(1, 1700));
+        lessor.demote();
+        lessor.checkpoint(due);
+        pass(Duration.ofMinutes(5));
+        assertThat(lessor.takeDueCheckpoints(10)).isEmpty();
+    }
+
+    @Test
+    void takesNoCheckpointsUnlessEnabled() {
+        var lessor = primary();
+        lessor.grant(1, 1000);
+        pass(Duration.ofMinutes(5));
+        assertThat(lessor.takeDueCheckpoints(10)).isEmpty();
+    }
+
+    @Test
     void restartsWithTheRemainingTimeOfACheckpoint() {
         var before = open(true);
         before.grant(1, 1000);
