@@ -8,16 +8,13 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.text.GoUnquote;
 import org.kvorum.cli.text.Utf8;
 
 /** Reads lines without a buffer, so that the bytes after a line stay in the stream for its next reader. */
 public final class Lines {
-    /** The quantifiers are possessive, since backtracking needs a stack frame for each character. */
-    private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*'|[^'\"\\s]\\S*[^'\"\\s]?");
+    private static final String WHITE_SPACE = " \t\n\013\f\r";
 
     private final InputStream input;
 
@@ -56,27 +53,38 @@ public final class Lines {
         return line.toByteArray();
     }
 
-    /** Splits a line into words, which may be quoted. */
+    /** Splits a line into words, which may be quoted. An opening quote that is never closed is skipped. */
     public static List<String> words(String line) {
-        List<String> words = new ArrayList<>();
-        Matcher word = WORD.matcher(line);
-        while (word.find()) {
-            words.add(unquoted(word.group()));
+        var words = new ArrayList<String>();
+        for (int at = 0; at < line.length(); at++) {
+            char first = line.charAt(at);
+            boolean quoted = first == '"' || first == '\'';
+            int end = quoted ? find(line, at + 1, "" + first, first == '"') : find(line, at, WHITE_SPACE, false);
+            if (quoted && end < line.length()) {
+                words.add(first == '"' ? unquote(line.substring(at, end + 1)) : line.substring(at + 1, end));
+                at = end;
+            } else if (!quoted && end > at) {
+                words.add(line.substring(at, end));
+                at = end;
+            }
         }
         return words;
     }
 
-    private static String unquoted(String word) {
-        if (word.startsWith("'")) {
-            return word.substring(1, word.length() - 1);
+    /** Returns the index of the next delimiter, or the length of the line. */
+    private static int find(String line, int from, String delimiters, boolean skipEscaped) {
+        int at = from;
+        while (at < line.length() && delimiters.indexOf(line.charAt(at)) < 0) {
+            at += skipEscaped && line.charAt(at) == '\\' ? 2 : 1;
         }
-        if (!word.startsWith("\"")) {
-            return word;
-        }
+        return Math.min(at, line.length());
+    }
+
+    private static String unquote(String word) {
         try {
             return GoUnquote.unquote(word);
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandFailure(CommandFailure.INVALID_INPUT, String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException failure) {
+            throw new CommandFailure(CommandFailure.INVALID_INPUT, String.valueOf(failure.getMessage()));
         }
     }
 }
