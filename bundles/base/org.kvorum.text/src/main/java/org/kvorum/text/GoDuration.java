@@ -77,8 +77,8 @@ public final class GoDuration {
     }
 
     /**
-     * Calculates in floating point and drops surplus digits, because Go does: {@code 0.3333333333333333333h} is 20
-     * minutes, to the nanosecond.
+     * Calculates in floating point and drops surplus digits, because Go does: {@code 0.1666666666666666666m} is 10
+     * seconds, to the nanosecond.
      */
     private static long fraction(String digits, long unit) {
         long value = 0;
