@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Alerts for a cluster of Kvorum or etcd. Add this file to rule_files of Prometheus; each cluster needs a job of its
 # own, with "kvorum" or "etcd" in its name.
+# The thresholds and durations of KvorumNoLeader, KvorumManyLeaderChanges, KvorumHighFsyncLatency and
+# KvorumFailingProposals, and the percentile and durations of KvorumHighCommitLatency, are from etcd's monitoring mixin.
 groups:
   - name: kvorum
     rules:
@@ -19,7 +21,7 @@ groups:
           summary: '{{ $labels.instance }} is unreachable.'
           description: The cluster stays available as long as a quorum of its members is healthy.
       - alert: KvorumNoLeader
-        expr: etcd_server_has_leader{job=~".*(kvorum|etcd).*"} == 0
+        expr: etcd_server_has_leader{job=~".*(kvorum|etcd).*"} != 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -61,14 +63,14 @@ groups:
           summary: The leader of {{ $labels.instance }} has changed {{ $value | printf "%.0f" }} times in 15 minutes.
           description: The usual reasons are a slow disk, a slow network, or too little CPU time.
       - alert: KvorumHighFsyncLatency
-        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*(kvorum|etcd).*"}[5m])) > 0.5
+        expr: histogram_quantile(0.99, increase(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*(kvorum|etcd).*"}[5m])) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The p99 WAL fsync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}.
           description: This delays every write. Put the WAL on a dedicated disk (--wal-dir).
       - alert: KvorumHighCommitLatency
-        expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket{job=~".*(kvorum|etcd).*"}[5m])) > 1
+        expr: histogram_quantile(0.99, increase(etcd_disk_backend_commit_duration_seconds_bucket{job=~".*(kvorum|etcd).*"}[5m])) > 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -113,3 +113,69 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: []
+  - name: a member has no leader for a minute, or is down for three
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="good"}', values: 1+0x30}
+      - {series: 'etcd_server_has_leader{job="kvorum", instance="good"}', values: 1+0x19 0}
+      - {series: 'etcd_server_has_leader{job="kvorum", instance="bad"}', values: 1+0x18 0 0}
+      - {series: 'up{job="kvorum", instance="restarting"}', values: 1+0x17 0 0 0}
+      - {series: 'up{job="kvorum", instance="bad"}', values: 1+0x16 0 0 0 0}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumNoLeader", instance="bad"}', value: 1}
+          - {labels: '{alertname="KvorumMemberDown", instance="bad"}', value: 1}
+  - name: four leader changes are too many, but three are not
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="good"}', values: 1+0x30}
+      - {series: 'etcd_server_leader_changes_seen_total{job="kvorum", instance="good"}', values: 1+0x14 4+0x10}
+      - {series: 'etcd_server_leader_changes_seen_total{job="kvorum", instance="bad"}', values: 1+0x14 5+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumManyLeaderChanges", instance="bad"}', value: 1}
+  - name: about six failed proposals in each 15 minutes are too many, but 4.5 are not
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="good"}', values: 1+0x30}
+      - {series: 'etcd_server_proposals_failed_total{job="kvorum", instance="good"}', values: 0+0.3x30}
+      - {series: 'etcd_server_proposals_failed_total{job="kvorum", instance="bad"}', values: 0 6+0.4x30}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumFailingProposals", instance="bad"}', value: 1}
+  - name: the p99 fsync latency is 0.49 s and 0.51 s
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="good"}', values: 1+0x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="kvorum", instance="good", le="0.256"}', values: 0+89x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="kvorum", instance="good", le="0.512"}', values: 0+100x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="kvorum", instance="good", le="+Inf"}', values: 0+100x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="kvorum", instance="bad", le="0.256"}', values: 0+1x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="kvorum", instance="bad", le="0.512"}', values: 0+100x30}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="kvorum", instance="bad", le="+Inf"}', values: 0+100x30}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumHighFsyncLatency", instance="bad"}', value: 1}
+  - name: the p99 commit latency is 0.98 s and 1.02 s
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="good"}', values: 1+0x30}
+      - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="kvorum", instance="good", le="0.512"}', values: 0+89x30}
+      - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="kvorum", instance="good", le="1.024"}', values: 0+100x30}
+      - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="kvorum", instance="good", le="+Inf"}', values: 0+100x30}
+      - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="kvorum", instance="bad", le="0.512"}', values: 0+1x30}
+      - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="kvorum", instance="bad", le="1.024"}', values: 0+100x30}
+      - {series: 'etcd_disk_backend_commit_duration_seconds_bucket{job="kvorum", instance="bad", le="+Inf"}', values: 0+100x30}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumHighCommitLatency", instance="bad"}', value: 1}
