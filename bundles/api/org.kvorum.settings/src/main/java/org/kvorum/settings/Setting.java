@@ -43,16 +43,14 @@ public final class Setting<T> {
     private static final String PEER_TLS = "peer-transport-security/";
     private static final String DISCOVERY = "discovery-config/client/";
 
-    public static final Setting<String> NAME = text(MEMBER, "name", "default", "Human-readable name of this member.");
+    public static final Setting<String> NAME =
+            text(MEMBER, "name", "default", "Identifies this member in --initial-cluster.");
     public static final Setting<String> DATA_DIR =
-            text(MEMBER, "data-dir", "", "Path to the data directory; '${name}.etcd' if empty.");
+            text(MEMBER, "data-dir", "", "Where this member stores data; '${name}.etcd' if empty.");
     public static final Setting<String> WAL_DIR = text(
-            MEMBER,
-            "wal-dir",
-            "",
-            "Path to a dedicated directory for the write-ahead log (WAL); inside the data directory if" + " empty.");
+            MEMBER, "wal-dir", "", "Keep the write-ahead log (WAL) here; inside the data directory if" + " empty.");
     public static final Setting<Long> SNAPSHOT_COUNT = count(
-                    MEMBER, "snapshot-count", 10_000, "Number of applied entries that triggers a Raft snapshot.")
+                    MEMBER, "snapshot-count", 10_000, "Take a Raft snapshot after this many applied entries.")
             .live();
     public static final Setting<Long> SNAPSHOT_CATCHUP_ENTRIES = count(
                     MEMBER,
@@ -67,18 +65,18 @@ public final class Setting<T> {
     public static final Setting<Boolean> INITIAL_ELECTION_TICK_ADVANCE =
             bool(MEMBER, "initial-election-tick-advance", true, "Shorten the first election timeout after startup.");
     public static final Setting<List<String>> LISTEN_PEER_URLS =
-            urls(MEMBER, "listen-peer-urls", "http://localhost:2380", "URLs to listen on for peer traffic.");
+            urls(MEMBER, "listen-peer-urls", "http://localhost:2380", "Local URLs that accept connections from peers.");
     public static final Setting<List<String>> LISTEN_CLIENT_URLS = urls(
             MEMBER,
             "listen-client-urls",
             "http://localhost:2379",
-            "URLs to listen on for client traffic: gRPC, and HTTP unless --listen-client-http-urls is" + " set.");
+            "Local URLs that serve clients: gRPC, and HTTP unless --listen-client-http-urls is" + " set.");
     public static final Setting<List<String>> LISTEN_CLIENT_HTTP_URLS =
-            urls(MEMBER, "listen-client-http-urls", "", "URLs to listen on for HTTP-only client traffic.");
-    public static final Setting<Long> MAX_SNAPSHOTS = count(
-            MEMBER, "max-snapshots", 5, "Maximum number of snapshot files to retain; 0 for unlimited (deprecated).");
+            urls(MEMBER, "listen-client-http-urls", "", "Local URLs that serve clients HTTP, without gRPC.");
+    public static final Setting<Long> MAX_SNAPSHOTS =
+            count(MEMBER, "max-snapshots", 5, "Purge old snapshot files beyond this count; 0 keeps all (deprecated).");
     public static final Setting<Long> MAX_WALS =
-            count(MEMBER, "max-wals", 5, "Maximum number of WAL files to retain; 0 for unlimited.");
+            count(MEMBER, "max-wals", 5, "Purge old WAL files beyond this count; 0 keeps all.");
     public static final Setting<Long> QUOTA_BACKEND_BYTES = number(
                     MEMBER,
                     "quota-backend-bytes",
@@ -92,29 +90,26 @@ public final class Setting<T> {
             MEMBER,
             "backend-batch-interval",
             Duration.ZERO,
-            "Maximum time before a backend transaction is committed; 0 for 100ms.");
+            "How long backend writes may stay uncommitted; 0 for 100ms.");
     public static final Setting<Long> BACKEND_BATCH_LIMIT = number(
-            MEMBER,
-            "backend-batch-limit",
-            0,
-            "Maximum number of operations before a backend transaction is committed; 0 for 10000.");
+            MEMBER, "backend-batch-limit", 0, "Commit the backend once this many writes are pending; 0 for 10000.");
     public static final Setting<Long> MAX_TXN_OPS =
-            count(MEMBER, "max-txn-ops", 128, "Maximum number of operations in a transaction.");
+            count(MEMBER, "max-txn-ops", 128, "Reject transactions with more operations than this.");
     public static final Setting<Long> MAX_REQUEST_BYTES =
-            count(MEMBER, "max-request-bytes", 1_572_864, "Maximum size of a client request in bytes.");
+            count(MEMBER, "max-request-bytes", 1_572_864, "Reject requests with more bytes than this.");
     public static final Setting<Long> MAX_CONCURRENT_STREAMS = new Setting<>(
             Type.UINT32,
             MEMBER,
             "max-concurrent-streams",
             0xFFFF_FFFFL,
-            "Maximum number of concurrent streams on a client connection.");
+            "Limit each client connection to this many open streams.");
     public static final Setting<Boolean> ENABLE_GRPC_GATEWAY =
-            bool(MEMBER, "enable-grpc-gateway", true, "Enable the gRPC gateway (JSON over HTTP).");
+            bool(MEMBER, "enable-grpc-gateway", true, "Also serve JSON over HTTP (gRPC gateway).");
     public static final Setting<Duration> GRPC_KEEPALIVE_MIN_TIME = duration(
             MEMBER,
             "grpc-keepalive-min-time",
             ofSeconds(5),
-            "Minimum interval that a client must wait between keepalive pings.");
+            "Keepalive pings at shorter intervals can disconnect a client.");
     public static final Setting<Duration> GRPC_KEEPALIVE_INTERVAL = duration(
             MEMBER, "grpc-keepalive-interval", ofHours(2), "Interval of keepalive pings to clients; 0 disables them.");
     public static final Setting<Duration> GRPC_KEEPALIVE_TIMEOUT =
@@ -149,7 +144,7 @@ public final class Setting<T> {
                     CLUSTERING,
                     "initial-cluster-state",
                     "new",
-                    "Initial cluster state: 'new' or 'existing'. Used only at bootstrap.")
+                    "At first start, bootstrap a 'new' cluster or join an 'existing' one.")
             .oneOf("new", "existing");
     public static final Setting<String> INITIAL_CLUSTER_TOKEN = text(
             CLUSTERING,
@@ -224,7 +219,7 @@ public final class Setting<T> {
             .notInYaml()
             .oneOf("exit", "proxy");
     public static final Setting<Boolean> STRICT_RECONFIG_CHECK =
-            bool(CLUSTERING, "strict-reconfig-check", true, "Reject membership changes that would cause quorum loss.");
+            bool(CLUSTERING, "strict-reconfig-check", true, "Change the membership only if a quorum remains.");
     public static final Setting<Boolean> PRE_VOTE = bool(
             CLUSTERING,
             "pre-vote",
@@ -269,7 +264,7 @@ public final class Setting<T> {
                     SECURITY, "client-key-file", "", "Private key of --client-cert-file.")
             .yaml(CLIENT_TLS + "client-key-file");
     public static final Setting<Boolean> CLIENT_CERT_AUTH = bool(
-                    SECURITY, "client-cert-auth", false, "Enable client certificate authentication (mutual TLS).")
+                    SECURITY, "client-cert-auth", false, "Require certificates from clients (mutual TLS).")
             .yaml(CLIENT_TLS + "client-cert-auth");
     public static final Setting<String> CLIENT_CRL_FILE = text(
                     SECURITY, "client-crl-file", "", "Certificate revocation list (CRL) file for client certificates.")
@@ -306,7 +301,7 @@ public final class Setting<T> {
                     SECURITY, "peer-client-key-file", "", "TLS private key file for outgoing peer connections.")
             .yaml(PEER_TLS + "client-key-file");
     public static final Setting<Boolean> PEER_CLIENT_CERT_AUTH = bool(
-                    SECURITY, "peer-client-cert-auth", false, "Enable peer certificate authentication (mutual TLS).")
+                    SECURITY, "peer-client-cert-auth", false, "Require certificates from peers (mutual TLS).")
             .yaml(PEER_TLS + "client-cert-auth");
     public static final Setting<String> PEER_TRUSTED_CA_FILE = text(
                     SECURITY,
@@ -360,7 +355,7 @@ public final class Setting<T> {
             "Allowed values of the HTTP Host header on connections without TLS; * for all.");
 
     public static final Setting<String> AUTH_TOKEN =
-            text(AUTH, "auth-token", "simple", "Authentication token type and its options: 'simple' or 'jwt,…'.");
+            text(AUTH, "auth-token", "simple", "Tokens that logins return: 'simple', or 'jwt,…' with options.");
     public static final Setting<Long> BCRYPT_COST =
             count(AUTH, "bcrypt-cost", 10, "bcrypt cost for password hashing, 4 to 31.");
     public static final Setting<Long> AUTH_TOKEN_TTL =
@@ -371,7 +366,7 @@ public final class Setting<T> {
     public static final Setting<String> METRICS =
             text(MONITORING, "metrics", "basic", "Level of detail of the metrics: basic|extensive.");
     public static final Setting<List<String>> LISTEN_METRICS_URLS =
-            urls(MONITORING, "listen-metrics-urls", "", "Additional URLs to listen on for /metrics and /health.");
+            urls(MONITORING, "listen-metrics-urls", "", "Also serve /metrics and /health at these URLs.");
 
     public static final Setting<String> LOGGER = text(LOGGING, "logger", "zap", "Accepted for compatibility: zap.");
     public static final Setting<List<String>> LOG_OUTPUTS =
@@ -390,7 +385,7 @@ public final class Setting<T> {
                     + " for no limit.");
 
     public static final Setting<Boolean> ENABLE_DISTRIBUTED_TRACING =
-            bool(TRACING, "enable-distributed-tracing", false, "Enable distributed tracing with OpenTelemetry.");
+            bool(TRACING, "enable-distributed-tracing", false, "Export traces with OpenTelemetry.");
     public static final Setting<String> DISTRIBUTED_TRACING_ADDRESS = text(
             TRACING,
             "distributed-tracing-address",
@@ -418,19 +413,16 @@ public final class Setting<T> {
             ofMinutes(1),
             "Interval of the compaction hash check (feature gate CompactHashCheck).");
     public static final Setting<Long> COMPACTION_BATCH_LIMIT = number(
-            FEATURES,
-            "compaction-batch-limit",
-            0,
-            "Maximum number of revisions deleted in one compaction batch; 0 for 1000.");
+            FEATURES, "compaction-batch-limit", 0, "Compaction works in batches of this many revisions; 0 for 1000.");
     public static final Setting<Duration> COMPACTION_SLEEP_INTERVAL = duration(
             FEATURES, "compaction-sleep-interval", Duration.ZERO, "Interval between compaction batches; 0 for 10ms.");
     public static final Setting<Duration> WATCH_PROGRESS_NOTIFY_INTERVAL = duration(
             FEATURES,
             "watch-progress-notify-interval",
             Duration.ZERO,
-            "Interval of watch progress notifications; 0 for 10m.");
+            "How often idle watches get progress notifications; 0 for 10m.");
     public static final Setting<Duration> DOWNGRADE_CHECK_TIME =
-            duration(FEATURES, "downgrade-check-time", ofSeconds(5), "Interval of downgrade status checks.");
+            duration(FEATURES, "downgrade-check-time", ofSeconds(5), "How often to check for downgrade completion.");
     public static final Setting<Duration> WARNING_APPLY_DURATION = duration(
                     FEATURES,
                     "warning-apply-duration",
@@ -451,7 +443,7 @@ public final class Setting<T> {
             0,
             "Defragment at startup if that frees at least this many MiB.");
     public static final Setting<Long> MAX_LEARNERS =
-            number(FEATURES, "max-learners", 1, "Maximum number of learners in the cluster.");
+            number(FEATURES, "max-learners", 1, "Refuse to add learners beyond this count.");
     public static final Setting<List<String>> FEATURE_GATES = new Setting<>(
             Type.GATES,
             FEATURES,
@@ -460,7 +452,7 @@ public final class Setting<T> {
             "Feature gates to enable or disable: 'Name=true,Other=false'.");
 
     public static final Setting<Boolean> UNSAFE_NO_FSYNC =
-            bool(UNSAFE, "unsafe-no-fsync", false, "Disable fsync. A crash then causes data loss.");
+            bool(UNSAFE, "unsafe-no-fsync", false, "Never fsync. A crash can lose acknowledged writes.");
     public static final Setting<Boolean> FORCE_NEW_CLUSTER = bool(
             UNSAFE,
             "force-new-cluster",

@@ -256,7 +256,7 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code move-leader}, which has another name here since Gogo's names have no dashes. */
-    @Descriptor("movel ID: transfers leadership to another member; kvorumctl calls it move-leader")
+    @Descriptor("movel ID: makes that member the leader; kvorumctl calls it move-leader")
     public void movel(CommandSession session, String[] words) {
         kvorumctl(session, List.of("move-leader"), typed("movel", words));
     }

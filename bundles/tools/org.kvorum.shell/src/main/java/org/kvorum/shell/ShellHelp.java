@@ -37,7 +37,7 @@ final class ShellHelp {
               status [--cluster]                Show leader, revision and size
               member list|add|remove|...        Show and change the members
               endpoint health|status|hashkv     Check this member, or all with --cluster
-              move-leader ID                    Transfer leadership to another member (also: movel)
+              move-leader ID                    Make the given member the leader (also: movel)
               raft state|progress|log           Show the Raft state, follower progress, or log
               top [-d SECONDS] [-n TIMES]       Show the load by method, user and prefix
               downgrade validate|enable|cancel  Downgrade the cluster to an older version
@@ -52,7 +52,7 @@ final class ShellHelp {
             Access
               user add|list|grant-role|...      Manage users
               role add|list|get|...             Manage roles and their permissions
-              auth status|enable|disable        Enable and disable authentication
+              auth status|enable|disable        Control whether clients must authenticate
 
             Extensions
               platform                          Show storage engines, discovery modes, plugins and problems

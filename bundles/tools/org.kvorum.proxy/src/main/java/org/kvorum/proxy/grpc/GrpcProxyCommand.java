@@ -31,7 +31,7 @@ public final class GrpcProxyCommand {
 
     /** Returns the subcommand {@code start}. */
     public static Subcommand command() {
-        var manual = Manual.of("start", "", "Start the gRPC proxy")
+        var manual = Manual.of("start", "", "Run the proxy until it is stopped")
                 .details("Forwards client requests to a cluster.\nIdentical watches are coalesced into one,\nand"
                         + " serializable reads are cached.")
                 .examples("kvorum grpc-proxy start --endpoints host1:2379,host2:2379,host3:2379");

@@ -22,7 +22,7 @@ record ListenOptions(Values flags) {
     static final List<Flag> FLAGS = List.of(
             Flag.text("listen-addr", "127.0.0.1:23790", "address to listen on for clients")
                     .taking("HOST:PORT"),
-            Flag.text("metrics-addr", "", "additional URL to listen on for /metrics and /health")
+            Flag.text("metrics-addr", "", "also serve /metrics and /health at this URL")
                     .taking("URL"),
             Flag.text("cert-file", "", "serve TLS with this certificate").taking("FILE"),
             Flag.text("key-file", "", "the private key of the certificate").taking("FILE"),

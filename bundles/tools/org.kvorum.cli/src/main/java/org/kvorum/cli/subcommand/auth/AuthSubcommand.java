@@ -28,7 +28,7 @@ public final class AuthSubcommand {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.family(
-                Manual.of("auth", "", "Enable and disable authentication"),
+                Manual.of("auth", "", "Control whether clients must authenticate"),
                 Subcommand.of(
                         Manual.of("enable", "", "Enable authentication")
                                 .details(

@@ -58,7 +58,7 @@ public final class RoleCommand {
                         PREFIX,
                         FROM_KEY),
                 Subcommand.of(
-                        Manual.of("revoke-permission", "ROLE KEY [RANGE_END]", "Revoke a permission from a role")
+                        Manual.of("revoke-permission", "ROLE KEY [RANGE_END]", "Remove one of a role's permissions")
                                 .details("KEY and RANGE_END must match the granted permission.")
                                 .examples("""
                                         kvorumctl role revoke-permission ops conf/ --prefix
@@ -72,7 +72,8 @@ public final class RoleCommand {
                                 .examples("kvorumctl role get ops"),
                         RoleCommand::get),
                 Subcommand.of(
-                        Manual.of("list", "", "List all roles").examples("kvorumctl role list"), RoleCommand::list),
+                        Manual.of("list", "", "Print the role names").examples("kvorumctl role list"),
+                        RoleCommand::list),
                 Subcommand.of(
                         Manual.of("delete", "ROLE", "Delete a role").examples("kvorumctl role delete ops"),
                         RoleCommand::delete));

@@ -48,11 +48,11 @@ public final class UserCommand {
                         flag("no-password", "allow only a client certificate with this common name"),
                         INTERACTIVE),
                 Subcommand.of(
-                        Manual.of("grant-role", "USER ROLE", "Grant a role to a user")
+                        Manual.of("grant-role", "USER ROLE", "Add to a user's roles")
                                 .examples("kvorumctl user grant-role alice ops"),
                         UserCommand::grant),
                 Subcommand.of(
-                        Manual.of("revoke-role", "USER ROLE", "Revoke a role from a user")
+                        Manual.of("revoke-role", "USER ROLE", "Remove one of a user's roles")
                                 .examples("kvorumctl user revoke-role alice ops"),
                         UserCommand::revoke),
                 Subcommand.of(
@@ -70,7 +70,8 @@ public final class UserCommand {
                         UserCommand::get,
                         flag("detail", "show the permissions of each role")),
                 Subcommand.of(
-                        Manual.of("list", "", "List all users").examples("kvorumctl user list"), UserCommand::list),
+                        Manual.of("list", "", "Print the user names").examples("kvorumctl user list"),
+                        UserCommand::list),
                 Subcommand.of(
                         Manual.of("delete", "USER", "Delete a user").examples("kvorumctl user delete alice"),
                         UserCommand::delete));

@@ -25,7 +25,7 @@ public final class DelCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("del", "KEY [RANGE_END]", "Delete a key or a range of keys")
+                Manual.of("del", "KEY [RANGE_END]", "Delete keys by name, prefix or range")
                         .details("Prints how many keys were deleted. A range ends before RANGE_END.")
                         .examples("""
                                 kvorumctl del greeting

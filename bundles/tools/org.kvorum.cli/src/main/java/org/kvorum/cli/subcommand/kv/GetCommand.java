@@ -30,7 +30,7 @@ public final class GetCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("get", "KEY [RANGE_END]", "Read a key or a range of keys")
+                Manual.of("get", "KEY [RANGE_END]", "Read keys by name, prefix or range")
                         .details("Prints each key and its value on lines of their own. A range ends before RANGE_END.")
                         .examples("""
                                 kvorumctl get greeting

@@ -33,7 +33,7 @@ public final class MemberCommand {
         return Subcommand.family(
                 Manual.of("member", "", "List, add and remove members of the cluster"),
                 Subcommand.of(
-                        Manual.of("list", "", "List all members")
+                        Manual.of("list", "", "Print the membership")
                                 .details(
                                         "Without -w it prints ID, status, name, peer URLs, client URLs, and whether it is a learner.")
                                 .examples("""

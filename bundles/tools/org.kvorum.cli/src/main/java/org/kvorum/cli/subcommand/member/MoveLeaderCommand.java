@@ -20,7 +20,7 @@ public final class MoveLeaderCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("move-leader", MemberArgument.NAME, "Transfer leadership to another member")
+                Manual.of("move-leader", MemberArgument.NAME, "Make the given member the leader")
                         .details("One of the --endpoints has to be the current leader.")
                         .examples("""
                                 kvorumctl move-leader m2

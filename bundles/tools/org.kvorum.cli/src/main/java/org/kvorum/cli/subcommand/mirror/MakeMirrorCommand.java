@@ -73,7 +73,7 @@ public final class MakeMirrorCommand implements CommandHandler {
                 flag("no-dest-prefix", "remove --prefix from the keys at the destination"),
                 number("rev", 0, "start from this revision, without an initial copy")
                         .taking("REVISION"),
-                Flag.of("max-txn-ops", Kind.COUNT, "128", "maximum number of operations in one transaction"),
+                Flag.of("max-txn-ops", Kind.COUNT, "128", "split transactions with more operations than this"),
                 text("dest-user", "", "user at the destination").taking("NAME[:PASSWORD]"),
                 text("dest-password", "", "password of --dest-user"),
                 text("dest-cacert", "", "CA certificates that verify the destination's certificate")
