@@ -33,7 +33,6 @@
     <bundle>mvn:org.kvorum/org.kvorum.policy/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.proto/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.raft/${project.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.repair/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.rpc/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.settings/${project.version}</bundle>
@@ -73,6 +72,10 @@
   <feature name="kvorum-tracing" version="${project.version}" description="Traces for a collector of OpenTelemetry">
     <feature version="${project.version}">kvorum</feature>
     <bundle>mvn:org.kvorum/org.kvorum.tracing/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-repair" version="${project.version}" description="Self-repair, for members with auto-repair">
+    <feature version="${project.version}">kvorum</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.repair/${project.version}</bundle>
   </feature>
   <feature name="kvorum-backup" version="${project.version}" description="The continuous backup, to directories">
     <feature version="${project.version}">kvorum</feature>

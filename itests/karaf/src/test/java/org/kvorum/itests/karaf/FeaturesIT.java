@@ -57,6 +57,7 @@ public class FeaturesIT {
 
         run(steps.get(0));
         await(() -> get("2379", "/health"), "\"health\":\"true\"");
+        assertFalse(shell("bundle:list -s").contains("org.kvorum.repair"));
 
         run(steps.get(1));
         await(() -> post("2379", "/v3/maintenance/status"), "\"raftTerm\":");
@@ -73,15 +74,15 @@ public class FeaturesIT {
         await(FeaturesIT::healthChecks, "[OK, OK, OK, OK]");
 
         var file = Path.of(System.getProperty("karaf.etc"), "org.kvorum.member-n1.cfg");
-        Files.writeString(file, Page.blocks("properties").get(1));
+        Files.writeString(file, Page.blocks("properties").get(1) + "auto-repair=true\n");
         await(() -> get("22379", "/health"), "\"health\":\"true\"");
         await(() -> run(steps.get(3)), "localhost:" + System.getProperty("port.22379"));
         assertEquals(List.of(), stopped);
 
         Files.delete(file);
         await(() -> get("22379", "/health"), "refused");
-        shell("feature:uninstall kvorum-client kvorum-console kvorum-tracing");
-        stopped.removeIf(name -> name.matches("org.kvorum.(console|tracing)"));
+        shell("feature:uninstall kvorum-client kvorum-console kvorum-tracing kvorum-repair");
+        stopped.removeIf(name -> name.matches("org.kvorum.(console|tracing|repair)"));
         assertEquals(List.of(), stopped);
         await(() -> shell("kvorum:get greeting"), "hello");
     }

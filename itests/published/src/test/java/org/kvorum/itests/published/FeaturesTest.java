@@ -44,7 +44,8 @@ final class FeaturesTest {
     @Test
     void memberFeatureHasTheOwnBundlesOfTheDistribution() throws Exception {
         new Listing(FEATURES, "updates this list. -->\n", "    <!-- end of the member's bundles -->")
-                .isNow(elements(artifactsOf(Distribution.bundles()).filter(artifact -> !artifact.isLibrary())));
+                .isNow(elements(artifactsOf(Distribution.bundles())
+                        .filter(artifact -> !artifact.isLibrary() && !artifact.isRepair())));
     }
 
     @Test
@@ -67,10 +68,13 @@ final class FeaturesTest {
     }
 
     @Test
-    void everyOwnBundleOfThePlatformAndTheBackupIsInAFeature() throws Exception {
+    void everyOwnBundleIsInAFeature() throws Exception {
+        var jars = Stream.of(Distribution.bundles(), Distribution.platform(), Distribution.backup())
+                .flatMap(List::stream)
+                .toList();
         assertThat(FEATURES)
                 .content()
-                .contains(Stream.concat(artifactsOf(Distribution.platform()), artifactsOf(Distribution.backup()))
+                .contains(artifactsOf(jars)
                         .filter(artifact -> !artifact.isLibrary())
                         .map(Artifact::element)
                         .toList());
@@ -108,6 +112,10 @@ final class FeaturesTest {
     private record Artifact(String groupId, String artifactId, String classifier, String version) {
         boolean isBoringSsl() {
             return artifactId.startsWith("netty-tcnative");
+        }
+
+        boolean isRepair() {
+            return artifactId.equals("org.kvorum.repair");
         }
 
         boolean isLibrary() {
