@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # For the commands in this directory, which set $main. Runs that class of the package chaos; relative paths in its
 # arguments start from here.
-# shellcheck shell=sh disable=SC2154
+# shellcheck shell=sh disable=SC2154 # those commands set main
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 if [ ! -r "$here/target/test.classpath" ]; then
     echo "${0##*/}: not built yet; run ./mvnw install -DskipTests in $(dirname -- "$(dirname -- "$here")")" >&2

@@ -2,6 +2,7 @@
 # What the commands of a page find when PagesTest runs them: the programs, the hosts 10.0.0.x, and the functions below.
 # Runs in an empty folder, with a network and process ids of its own. So every process ends with this script.
 # KVORUM_ROOT is the repository, and KVORUM_ETCD the folder with the programs of etcd, if there is one.
+# shellcheck shell=bash
 set -eu
 shopt -s expand_aliases
 ip link set lo up
@@ -16,6 +17,7 @@ export ETCD_ELECTION_TIMEOUT=3000 ETCD_BCRYPT_COST=4 ETCDCTL_DIAL_TIMEOUT=60s ET
 
 # server NAME PROGRAM: creates a command that writes its arguments and its output to a log
 server() {
+    # shellcheck disable=SC2016 # the created script expands them
     printf '#!/bin/sh\necho "$ETCD_NAME $*" >"%s/$$"\nexec "%s" "$@" >>"%s/$$" 2>&1\n' "$logs" "$2" "$logs" >"$1"
     chmod +x "$1"
 }
@@ -31,8 +33,8 @@ await() {
 
 # Waits until each server is ready, or has ended. Sets servers to their process ids.
 settle() {
-    jobs -lr >jobs
-    servers=$(awk '$4 ~ /^(\.\/)?(kvorum|etcd|unit)$/ { print $2 }' jobs)
+    jobs -lr >jobs.txt
+    servers=$(awk '$4 ~ /^(\.\/)?(kvorum|etcd|unit)$/ { print $2 }' jobs.txt)
     for pid in $servers; do
         await "$pid" 'ready to serve client requests'
         if head -n 1 "$logs/$pid" | grep -q -e --shell-socket; then await "$pid" 'serving the shell'; fi
@@ -51,6 +53,7 @@ stop() {
 
 # member PROGRAM NAME NUMBER FLAG...: starts a member on the host 10.0.0.NUMBER
 member() {
+    # shellcheck disable=SC2034 # eval uses it
     local host=http://10.0.0.$3
     eval "$1" '--name "$2" --data-dir "var/lib/$1-$2" \
         --listen-peer-urls "$host:2380" --initial-advertise-peer-urls "$host:2380" \
@@ -80,7 +83,8 @@ dns() {
         kill -0 $! || return
         sleep 0.2
     done
-    export ETCD_DISCOVERY_DNS_SERVER=$(cat dns-address)
+    ETCD_DISCOVERY_DNS_SERVER=$(cat dns-address)
+    export ETCD_DISCOVERY_DNS_SERVER
 }
 
 # Creates the files in /etc/kubernetes/pki/etcd that kubeadm creates.
@@ -109,8 +113,9 @@ step() {
     until eval "$1" >"$output" 2>&1 </dev/null; do
         cat "$output"
         # These errors pass: the pages say so, or the machine is busy.
-        grep -Eq 'unhealthy cluster|in sync with leader|leader changed|no leader|timed out|deadline exceeded' "$output" &&
-            [ $((attempts += 1)) -lt 60 ] || fail
+        grep -Eq 'unhealthy cluster|in sync with leader|leader changed|no leader|timed out|deadline exceeded' \
+            "$output" || fail
+        [ $((attempts += 1)) -lt 60 ] || fail
         sleep 1
     done
     cat "$output"

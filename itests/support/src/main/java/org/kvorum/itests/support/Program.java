@@ -39,6 +39,7 @@ public enum Program {
     PYTHON("python3"),
     SCRIPT("script"),
     SETPRIV("setpriv"),
+    SHELLCHECK("shellcheck"),
     ZSTD("zstd");
 
     /** The major and minor version of {@link #ETCD}. */
