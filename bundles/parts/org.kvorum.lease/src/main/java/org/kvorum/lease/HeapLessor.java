@@ -2,13 +2,11 @@
 package org.kvorum.lease;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +44,6 @@ final class HeapLessor implements Lessor {
     /** The remaining time of a lease that does not expire: the longest possible duration. */
     private static final long FOREVER_SECONDS = Long.MAX_VALUE / SECOND_NANOS;
 
-    private static final long CHECKPOINT_INTERVAL_NANOS = 300 * SECOND_NANOS;
-
     /**
      * From this number of leases on, expiry times are spread when leadership changes, so that not all expired leases
      * are revoked at the same time.
@@ -71,8 +67,8 @@ final class HeapLessor implements Lessor {
     private final Map<Bytes, Attachment> attachments = new HashMap<>();
     private final ExpiryHeap expiries = new ExpiryHeap();
 
-    /** The leases that wait for a checkpoint. All wait equally long, so the first is due first. Some may be revoked. */
-    private final ArrayDeque<Lease> waiting = new ArrayDeque<>();
+    /** Exists only on a primary that takes checkpoints. */
+    private @Nullable CheckpointTimers timers;
 
     private boolean primary;
 
@@ -126,7 +122,9 @@ final class HeapLessor implements Lessor {
                 lease.deadlineNanos = now + nanos(lease.ttlSeconds);
                 lease.checkNanos = lease.deadlineNanos;
                 expiries.add(lease);
-                awaitCheckpoint(lease, lease.leftSeconds(), now);
+                if (timers != null) {
+                    timers.start(lease, lease.leftSeconds(), now);
+                }
             }
         }
         persist(lease.toRecord());
@@ -145,6 +143,9 @@ final class HeapLessor implements Lessor {
             if (primary) {
                 expiries.remove(lease);
             }
+            if (timers != null) {
+                timers.cancel(lease);
+            }
             keys = lease.keys();
             keys.forEach(attachments::remove);
         }
@@ -162,7 +163,9 @@ final class HeapLessor implements Lessor {
                 if (lease != null) {
                     lease.checkpointSeconds = checkpoint.remainingTtlSeconds();
                     lease.checkpointProposed = false;
-                    awaitCheckpoint(lease, lease.leftSeconds(), now);
+                    if (timers != null) {
+                        timers.start(lease, lease.leftSeconds(), now);
+                    }
                     changed.add(lease.toRecord());
                 }
             }
@@ -173,7 +176,7 @@ final class HeapLessor implements Lessor {
     @Override
     public synchronized void promote(Duration extension) {
         primary = true;
-        waiting.clear();
+        timers = options.checkpoints() ? new CheckpointTimers() : null;
         long now = ticker.nanos();
         long start = now + extension.toNanos();
         var sorted = sortedByTimeLeft();
@@ -188,8 +191,9 @@ final class HeapLessor implements Lessor {
             }
             lease.deadlineNanos = deadline;
             lease.checkNanos = deadline;
-            lease.waitingSinceNanos = null;
-            awaitCheckpoint(lease, lease.leftSeconds(), now);
+            if (timers != null) {
+                timers.start(lease, lease.leftSeconds(), now);
+            }
         }
         expiries.reset(sorted);
     }
@@ -214,7 +218,7 @@ final class HeapLessor implements Lessor {
     public synchronized void demote() {
         primary = false;
         expiries.clear();
-        waiting.clear();
+        timers = null;
     }
 
     @Override
@@ -305,34 +309,7 @@ final class HeapLessor implements Lessor {
 
     @Override
     public synchronized List<LeaseCheckpoint> takeDueCheckpoints(int max) {
-        var due = new ArrayList<LeaseCheckpoint>();
-        long now = ticker.nanos();
-        while (due.size() < max && !waiting.isEmpty()) {
-            if (now - Objects.requireNonNull(waiting.element().waitingSinceNanos) < CHECKPOINT_INTERVAL_NANOS) {
-                break;
-            }
-            var lease = waiting.remove();
-            lease.waitingSinceNanos = null;
-            if (leases.get(lease.id) != lease) {
-                continue;
-            }
-            long seconds = -Math.floorDiv(now - lease.deadlineNanos, SECOND_NANOS); // rounded up
-            if (seconds > 0 && seconds < lease.ttlSeconds) {
-                lease.checkpointProposed = true;
-                due.add(new LeaseCheckpoint(lease.id, seconds));
-            }
-            // The proposal may be lost, so the next interval starts before it is applied.
-            awaitCheckpoint(lease, seconds, now);
-        }
-        return due;
-    }
-
-    private void awaitCheckpoint(Lease lease, long leftSeconds, long now) {
-        boolean outlastsInterval = nanos(leftSeconds) > CHECKPOINT_INTERVAL_NANOS;
-        if (primary && options.checkpoints() && outlastsInterval && lease.waitingSinceNanos == null) {
-            lease.waitingSinceNanos = now;
-            waiting.add(lease);
-        }
+        return timers == null ? List.of() : timers.takeDue(max, ticker.nanos());
     }
 
     @Override

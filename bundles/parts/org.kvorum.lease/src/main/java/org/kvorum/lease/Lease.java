@@ -26,13 +26,6 @@ final class Lease {
 
     int heapIndex = -1;
 
-    /**
-     * Since when the lease has waited for its next checkpoint, if it does. Valid on the primary only. A compressed
-     * reference fits into the object's padding, and a {@code long} does not.
-     */
-    @Nullable
-    Long waitingSinceNanos;
-
     /** Whether a checkpoint may be on its way through the log. */
     boolean checkpointProposed;
 
