@@ -61,42 +61,34 @@ final class Consensus {
     // ------------------------------------------------------------ roles
 
     RoleBehavior becomeFollower(long newTerm, long newLeader) {
-        reset(newTerm);
-        leader = newLeader;
-        role = new Follower(this);
-        return role;
+        assert term <= newTerm : "term " + newTerm + " after " + term;
+        vote = newTerm == term ? vote : 0;
+        term = newTerm;
+        return assume(new Follower(this), newLeader);
     }
 
     void becomeCandidate(Elections.Kind kind) {
         assert role.kind() != RaftRole.LEADER : "a leader does not campaign";
-        if (kind == Elections.Kind.PRE_ELECTION) {
-            leader = 0;
-        } else {
-            reset(term + 1);
+        if (kind != Elections.Kind.PRE_ELECTION) {
+            term++;
             vote = id();
         }
-        var candidate = new Candidate(this, kind);
-        role = candidate;
-        candidate.requestVotes();
+        assume(new Candidate(this, kind), 0).requestVotes();
     }
 
     void becomeLeader() {
         assert role.kind() == RaftRole.CANDIDATE : role.kind();
-        reset(term);
-        leader = id();
-        var elected = new Leader(this);
-        role = elected;
-        elected.start();
+        assume(new Leader(this), id()).start();
     }
 
-    private void reset(long newTerm) {
-        assert term <= newTerm : "term " + newTerm + " after " + term;
-        if (term < newTerm) {
-            term = newTerm;
-            vote = 0;
+    /** Each role begins with a new election timeout, except that a pre-vote changes nothing. */
+    private <R extends RoleBehavior> R assume(R newRole, long newLeader) {
+        role = newRole;
+        leader = newLeader;
+        if (newRole.kind() != RaftRole.PRE_CANDIDATE) {
+            timers.restart();
         }
-        leader = 0;
-        timers.restart();
+        return newRole;
     }
 
     void declineLeadership(boolean declines) {

@@ -35,9 +35,8 @@ final class Elections {
     void tick() {
         refusals = consensus.leader() == 0 ? refusals : 0;
         boolean waits = consensus.declinesLeadership() && refusals < DECLINING_TIMEOUTS;
-        if (consensus.timers().electionTick(waits ? DECLINING_TIMEOUTS : 1) && isEligible()) {
+        if (consensus.timers().electionTick(waits ? DECLINING_TIMEOUTS : 1) && campaign() != Outcome.NOT_A_VOTER) {
             consensus.timers().restartElection();
-            campaign();
         }
     }
 
@@ -47,26 +46,20 @@ final class Elections {
         return campaign(consensus.config().elections().preVote() && !alone ? Kind.PRE_ELECTION : Kind.ELECTION);
     }
 
-    /** Starts a campaign, or returns why this member cannot. */
+    /**
+     * Starts a campaign of a follower or a candidate, or returns why it cannot. Votes are counted in the current
+     * membership, so that must name this member as a voter, be on disk, and include all committed changes.
+     */
     Outcome campaign(Kind kind) {
-        if (consensus.role() instanceof Leader) {
-            return Outcome.IGNORED;
-        }
-        if (!isEligible()) {
+        var log = consensus.log();
+        if (log.isSnapshotPending() || !consensus.membership().isVoter(consensus.id())) {
             return Outcome.NOT_A_VOTER;
         }
-        if (consensus.log().mayChangeMembershipAfter(consensus.applyWindow().applied())) {
-            // The votes would be counted in an old membership.
+        if (log.mayChangeMembershipAfter(consensus.applyWindow().applied())) {
             return Outcome.CONF_CHANGE_NOT_APPLIED;
         }
         consensus.becomeCandidate(kind);
         return Outcome.ACCEPTED;
-    }
-
-    /** Only a voter can be elected, and not while its log and membership rest on a snapshot that is not on disk. */
-    private boolean isEligible() {
-        return consensus.membership().isVoter(consensus.id())
-                && !consensus.log().isSnapshotPending();
     }
 
     /**

@@ -111,6 +111,9 @@ final class Follower extends RoleBehavior {
     private void accept(Message.Append message) {
         var entries = message.entries();
         for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).index() != message.previousIndex() + 1 + i) {
+                throw new AssertionError("the entries after index " + message.previousIndex() + " are not consecutive");
+            }
             consensus.log().append(entries.get(i));
         }
         long last = message.previousIndex() + entries.size();

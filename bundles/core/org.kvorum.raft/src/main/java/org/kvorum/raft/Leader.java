@@ -45,7 +45,7 @@ final class Leader extends RoleBehavior {
     private int rests;
 
     /** No new membership change is accepted before this index is applied: one at a time (thesis, section 4.1). */
-    private long pendingConfIndex;
+    private long lastChangeIndex;
 
     private long uncommittedBytes;
 
@@ -67,7 +67,7 @@ final class Leader extends RoleBehavior {
         heard(consensus.id()).accepted(consensus.log().durableIndex());
         // The entries that are not applied may contain a membership change. Waiting for all of them is cheaper than
         // searching.
-        pendingConfIndex = consensus.log().lastIndex();
+        lastChangeIndex = consensus.log().lastIndex();
         append(EntryType.NORMAL, Bytes.EMPTY);
         broadcast();
     }
@@ -214,34 +214,23 @@ final class Leader extends RoleBehavior {
 
     @Override
     public Outcome propose(Message.Propose message) {
-        // Check membership changes one by one, because earlier ones in the same message count.
-        long confIndexBefore = pendingConfIndex;
         List<Entry> entries = new ArrayList<>(message.entries().size());
-        boolean refused = false;
+        boolean changesMembers = false;
         for (var entry : message.entries()) {
-            long index = consensus.log().lastIndex() + 1 + entries.size();
-            if (entry.type() == EntryType.NORMAL) {
+            if (entry.type() == EntryType.NORMAL || (!changesMembers && isAllowed(entry))) {
+                changesMembers |= entry.type() != EntryType.NORMAL;
                 entries.add(entry);
-            } else if (isAllowed(entry)) {
-                pendingConfIndex = index;
-                entries.add(entry);
+            } else if (message.from() == consensus.id()) {
+                return Outcome.CONF_CHANGE_REFUSED;
             } else {
-                refused = true;
                 entries.add(Entry.normal(0, 0, Bytes.EMPTY));
             }
         }
-        boolean fromHere = message.from() == consensus.id();
-        if (refused && fromHere) {
-            pendingConfIndex = confIndexBefore;
-            return Outcome.CONF_CHANGE_REFUSED;
+        var outcome = admit(Entry.payloadBytes(entries), changesMembers);
+        if (outcome == Outcome.ACCEPTED) {
+            entries.forEach(entry -> append(entry.type(), entry.data()));
+            broadcast();
         }
-        var outcome = admit(Entry.payloadBytes(entries), pendingConfIndex != confIndexBefore);
-        if (outcome != Outcome.ACCEPTED) {
-            pendingConfIndex = confIndexBefore;
-            return outcome;
-        }
-        entries.forEach(entry -> append(entry.type(), entry.data()));
-        broadcast();
         return outcome;
     }
 
@@ -254,18 +243,21 @@ final class Leader extends RoleBehavior {
             return Outcome.LEADER_TRANSFER;
         }
         // Writes must not keep a membership change out. Only one can be pending.
-        long limit = changesMembers ? 0 : consensus.config().backlog().maxUncommittedBytes();
-        // Always accept a single proposal of any size, and empty entries, which are needed to finish running
-        // operations.
-        if (0 < limit && 0 < uncommittedBytes && 0 < payloadBytes && limit < uncommittedBytes + payloadBytes) {
+        if (!changesMembers && freeBytes() < payloadBytes) {
             return Outcome.TOO_MUCH_UNCOMMITTED;
         }
         uncommittedBytes += payloadBytes;
         return Outcome.ACCEPTED;
     }
 
+    /** Returns the size of the largest proposal that fits. A lone one always does, and so does an empty one. */
+    private long freeBytes() {
+        long limit = consensus.config().backlog().maxUncommittedBytes();
+        return limit == 0 || uncommittedBytes == 0 ? Long.MAX_VALUE : Math.max(0, limit - uncommittedBytes);
+    }
+
     private boolean isAllowed(Entry entry) {
-        if (consensus.applyWindow().applied() < pendingConfIndex || entry.type() != EntryType.CONF_CHANGE) {
+        if (awaitsApplied() || entry.type() != EntryType.CONF_CHANGE) {
             return false;
         }
         try {
@@ -281,6 +273,9 @@ final class Leader extends RoleBehavior {
     private void append(EntryType type, Bytes data) {
         var log = consensus.log();
         log.append(new Entry(consensus.term(), log.lastIndex() + 1, type, data));
+        if (type != EntryType.NORMAL) {
+            lastChangeIndex = log.lastIndex();
+        }
     }
 
     @Override
@@ -291,7 +286,7 @@ final class Leader extends RoleBehavior {
 
     @Override
     boolean awaitsApplied() {
-        return consensus.applyWindow().applied() < pendingConfIndex;
+        return consensus.applyWindow().applied() < lastChangeIndex;
     }
 
     @Override

@@ -68,7 +68,9 @@ public final class Raft {
 
     /** Campaigns immediately. A single voter does this at its start, because it has no other member to wait for. */
     public Outcome campaign() {
-        return consensus.elections().campaign();
+        return consensus.role() instanceof Leader
+                ? Outcome.IGNORED
+                : consensus.elections().campaign();
     }
 
     /** Proposes commands, all or none; a follower forwards them to the leader. */

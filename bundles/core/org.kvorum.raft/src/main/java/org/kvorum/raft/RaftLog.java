@@ -32,6 +32,7 @@ public final class RaftLog {
     private long durable;
     private long submitted;
     private long committed;
+    private long lastWritten;
 
     /** The size of the durable entries in memory. Others do not count, because they could not be read back. */
     private long durableBytes;
@@ -178,6 +179,7 @@ public final class RaftLog {
         durableBytes -= retainedBytes(index, durable);
         durable = Math.min(durable, index - 1);
         submitted = Math.min(submitted, index - 1);
+        lastWritten = Math.min(lastWritten, index - 1);
         if (isEvicted(index)) {
             evicted.truncateFrom(index);
             memory.restartAt(index);
@@ -253,7 +255,16 @@ public final class RaftLog {
         }
         if (write.term() == currentTerm && matches(write.lastIndex(), write.lastTerm())) {
             advanceDurable(write.lastIndex());
+        } else {
+            write.entries().stream()
+                    .filter(entry -> matches(entry.index(), entry.term()))
+                    .forEach(entry -> lastWritten = entry.index());
         }
+    }
+
+    /** Like {@link #durableIndex}, but with the entries that a later write must cover. They may be acknowledged. */
+    public long writtenIndex() {
+        return Math.max(durable, lastWritten);
     }
 
     /** Returns the last hard state that was loaded or written. Its commit index may be above the durable index. */
@@ -297,7 +308,8 @@ public final class RaftLog {
         snapshotPending = true;
     }
 
-    boolean isSnapshotPending() {
+    /** Returns whether the log begins with a snapshot of the leader that is not on disk yet. */
+    public boolean isSnapshotPending() {
         return snapshotPending;
     }
 
@@ -308,6 +320,7 @@ public final class RaftLog {
         durable = base.index();
         submitted = base.index();
         committed = base.index();
+        lastWritten = 0;
         memory.restartAt(firstIndex);
         durableBytes = 0;
         evicted = new EvictedEntries();

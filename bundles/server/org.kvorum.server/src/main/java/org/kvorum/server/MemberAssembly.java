@@ -437,6 +437,8 @@ final class MemberAssembly {
      * check that may reject the start. Completes when the member has joined, or has tried that for five seconds.
      */
     CompletableFuture<Void> start(KvorumMember member) {
+        // Read the log before the Raft loop has any input.
+        var soleVoterDelay = data.hasNewLog() ? runtime.options().newSoleVoterDelay() : Duration.ZERO;
         data.accept().run();
         startExtensions(member);
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
@@ -446,7 +448,7 @@ final class MemberAssembly {
         extensions.recovery().ifPresent(recovery -> raft.peers.filterBy(recovery::passes));
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
-        raft.consensus.start(data.hasNewLog() ? runtime.options().newSoleVoterDelay() : Duration.ZERO);
+        raft.consensus.start(soleVoterDelay);
         startWatchdog();
         var delays = runtime.environment().cpuDelays();
         if (delays.isPresent()) {

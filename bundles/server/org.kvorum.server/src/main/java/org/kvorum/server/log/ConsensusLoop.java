@@ -229,7 +229,7 @@ public final class ConsensusLoop {
         return entries;
     }
 
-    /** The end of the durable log, and its durable commit index. Of the first entries, it has only fingerprints. */
+    /** The end of the log on disk, or a pending snapshot. Of the first entries, it has only fingerprints. */
     record Tail(long firstIndex, List<Long> fingerprints, List<Entry> entries, long commit) {
         /** Computes the checksums, which takes a few milliseconds. */
         LogDigest digest(long clusterId, long memberId) {

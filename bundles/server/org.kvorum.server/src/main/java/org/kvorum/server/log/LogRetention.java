@@ -45,15 +45,16 @@ final class LogRetention {
     }
 
     ConsensusLoop.Tail tail(int countMax) {
-        long before = Math.max(log.firstIndex() - 1, log.durableIndex() - countMax);
+        long before = Math.max(log.firstIndex() - 1, log.writtenIndex() - countMax);
         long whole = Math.max(before + 1, log.firstInMemory());
         var fingerprints = new ArrayList<Long>();
         for (long index = before; index < whole; index++) {
             fingerprints.add(LogDigest.fingerprint(log.term(index), log.evictedChecksum(index)));
         }
-        var entries = log.entries(whole, log.durableIndex() + 1, Long.MAX_VALUE);
-        return new ConsensusLoop.Tail(
-                before, fingerprints, entries, log.savedHardState().commit());
+        var entries = log.entries(whole, log.writtenIndex() + 1, Long.MAX_VALUE);
+        // A pending snapshot has replaced the log before its commit index is saved.
+        long commit = log.isSnapshotPending() ? before : log.savedHardState().commit();
+        return new ConsensusLoop.Tail(before, fingerprints, entries, commit);
     }
 
     /**

@@ -18,8 +18,20 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.raft.RaftLog;
+import org.kvorum.raft.Snapshot;
 
 final class LogRetentionTest {
+    @Test
+    void pendingSnapshotHidesNoOtherHistory() {
+        var log = new RaftLog();
+        var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
+        var members = ConfState.of(List.of(1L, 2L), List.of());
+        raft.step(new Message.InstallSnapshot(1, 2, 3, new Snapshot(9, 3, members, Bytes.EMPTY)));
+        var digest = new LogRetention(raft, log).tail(LogDigest.ENTRIES_MAX).digest(7, 1);
+        assertThat(digest.hasDivergedFrom(LogDigest.of(7, 2, 9, List.of(Entry.normal(2, 9, Bytes.EMPTY)))))
+                .isTrue();
+    }
+
     @Test
     void evictionHidesNoOtherHistory() {
         var random = new Random(1);
