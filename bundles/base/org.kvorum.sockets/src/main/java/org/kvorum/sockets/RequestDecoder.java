@@ -12,16 +12,15 @@ import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +51,7 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
 
     private static final int CHUNK_DIGITS_MAX = 16;
     private static final byte[] NOTHING = {};
+    private static final Pattern VERSION = Pattern.compile("HTTP/[0-9]\\.[0-9]");
 
     private enum Expect {
         REQUEST_LINE,
@@ -225,10 +225,7 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
         }
         var words = text.split(" ", 3);
         var version = words.length < 3 ? "" : words[2];
-        if (version.length() != 8
-                || !version.startsWith("HTTP/")
-                || version.charAt(6) != '.'
-                || HttpSyntax.length(version.substring(5, 6) + version.charAt(7), 10) < 0) {
+        if (!VERSION.matcher(version).matches()) {
             throw new BadRequest(400, "", first && !text.contains("HTTP/"));
         }
         first = false;
@@ -277,16 +274,33 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
 
     private void begin(ChannelHandlerContext ctx, HttpRequest head) throws BadRequest {
         var headers = head.headers();
-        boolean old = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        boolean http10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
         var hosts = headers.getAll(HttpHeaderNames.HOST);
+        var encodings = headers.getAll(HttpHeaderNames.TRANSFER_ENCODING);
+        var lengths = headers.getAll(HttpHeaderNames.CONTENT_LENGTH);
+        var length = lengths.isEmpty() ? "0" : lengths.get(0);
+        boolean chunked = !http10 && !encodings.isEmpty();
+        missing = HttpSyntax.length(length, 10);
+
+        // The first violated rule decides the response.
         check(hosts.size() <= 1, "");
-        boolean chunked = isChunked(head, old);
-        missing = contentLength(headers);
-        check(!hosts.isEmpty() || old || head.method().equals(HttpMethod.CONNECT), "missing required Host header");
+        if (chunked && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(String.join(",", encodings))) {
+            throw new BadRequest(501, "unsupported transfer encoding");
+        }
+        check(missing >= 0 && lengths.stream().allMatch(length::equals), "");
+        check(!hosts.isEmpty() || http10 || head.method().equals(HttpMethod.CONNECT), "missing required Host header");
         check(hosts.isEmpty() || HttpSyntax.isHost(hosts.get(0)), "malformed Host header");
         var expectation = headers.get(HttpHeaderNames.EXPECT, "");
         if (!expectation.isEmpty() && !headers.containsValue(HttpHeaderNames.EXPECT, HttpHeaderValues.CONTINUE, true)) {
             throw new BadRequest(417, "");
+        }
+
+        if (!lengths.isEmpty()) {
+            headers.set(HttpHeaderNames.CONTENT_LENGTH, Long.toString(missing));
+        }
+        if (http10 && !encodings.isEmpty()) {
+            // HTTP/1.0 has no chunks, so the end of this request is uncertain: do not keep the connection alive.
+            headers.remove(HttpHeaderNames.TRANSFER_ENCODING).remove(HttpHeaderNames.CONNECTION);
         }
         if (chunked) {
             if (headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
@@ -305,32 +319,6 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
         if (empty) {
             end(ctx);
         }
-    }
-
-    private static boolean isChunked(HttpRequest head, boolean old) throws BadRequest {
-        var codings = head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
-        if (codings.isEmpty()) {
-            return false;
-        }
-        if (old) {
-            head.headers().remove(HttpHeaderNames.TRANSFER_ENCODING).remove(HttpHeaderNames.CONNECTION);
-            return false;
-        }
-        if (codings.size() > 1 || !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(codings.get(0))) {
-            throw new BadRequest(501, "unsupported transfer encoding");
-        }
-        return true;
-    }
-
-    private static long contentLength(HttpHeaders headers) throws BadRequest {
-        var given = headers.getAll(HttpHeaderNames.CONTENT_LENGTH);
-        if (given.isEmpty()) {
-            return 0;
-        }
-        long length = HttpSyntax.length(given.get(0), 10);
-        check(length >= 0 && Collections.frequency(given, given.get(0)) == given.size(), "");
-        headers.set(HttpHeaderNames.CONTENT_LENGTH, Long.toString(length));
-        return length;
     }
 
     private void chunkLine(String text) throws BadRequest {
