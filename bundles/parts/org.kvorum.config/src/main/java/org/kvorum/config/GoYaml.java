@@ -44,12 +44,14 @@ final class GoYaml implements Schema {
         if (TRUTHS.contains(word) || UNTRUTHS.contains(word)) {
             return TRUTHS.contains(word);
         }
-        var plain = word.startsWith("_") ? word : word.replace("_", "");
-        var whole = GoInteger.parse(plain);
-        if (whole.isPresent()) {
-            return new BigDecimal(whole.get());
+        if (word.startsWith("_")) {
+            return word;
         }
-        return DECIMAL.matcher(plain).matches() ? new BigDecimal(plain) : word;
+        var number = word.replace("_", "");
+        // 017 has both forms, and is octal. 019 is only a decimal.
+        return GoInteger.parse(number)
+                .<Object>map(BigDecimal::new)
+                .orElseGet(() -> DECIMAL.matcher(number).matches() ? new BigDecimal(number) : word);
     }
 
     @Override
