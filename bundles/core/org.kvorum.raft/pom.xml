@@ -36,7 +36,12 @@
             <artifactId>pitest-maven</artifactId>
             <version>1.30.2</version>
             <configuration>
-              <outputFormats>HTML,CSV</outputFormats>
+              <outputFormats>HTML,XML</outputFormats>
+              <excludedGroups>full</excludedGroups>
+              <!-- Slow even with one seed, and what that seed detects changes with the code. -->
+              <excludedTestClasses>*.RaftSimTest</excludedTestClasses>
+              <!-- A timeout counts as a detection, so a busy machine must not cause one. -->
+              <timeoutConstant>15000</timeoutConstant>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
               <jvmArgs>-ea,-Xmx256m,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1</jvmArgs>

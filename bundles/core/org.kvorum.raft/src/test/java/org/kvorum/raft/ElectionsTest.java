@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Message.Append;
+import org.kvorum.raft.Message.TimeoutNow;
 import org.kvorum.raft.Message.VoteRequest;
 import org.kvorum.raft.Message.VoteResponse;
 
@@ -128,5 +129,16 @@ class ElectionsTest {
     private static RaftRole roleAfter(Node voter, long lastIndex, boolean transfer) {
         voter.step(new VoteRequest(1, 3, 7, lastIndex, 4, false, transfer));
         return voter.role();
+    }
+
+    @Test
+    void lateWinnerHasAWholeTimeoutToReachAQuorum() {
+        node.step(new TimeoutNow(1, 2, 5));
+        node.tick(9);
+        node.step(new VoteResponse(1, 2, 6, false, true));
+        node.tick(9);
+        assertThat(node.role()).isEqualTo(RaftRole.LEADER);
+        node.tick(1);
+        assertThat(node.role()).isEqualTo(RaftRole.FOLLOWER);
     }
 }

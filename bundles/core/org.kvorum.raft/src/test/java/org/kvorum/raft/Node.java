@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -80,7 +82,8 @@ final class Node {
     /** Saves all Readies, and returns their messages. Applies nothing. */
     List<Message> flush() {
         List<Message> sent = new ArrayList<>();
-        while (raft.hasReady()) {
+        for (int round = 0; raft.hasReady(); round++) {
+            assertThat(round).as("rounds of work").isLessThan(100);
             var ready = raft.ready();
             raft.appended(ready);
             sent.addAll(ready.messages());

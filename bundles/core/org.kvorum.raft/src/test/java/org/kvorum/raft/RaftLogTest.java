@@ -206,4 +206,39 @@ class RaftLogTest {
             }
         }
     }
+
+    @Test
+    void snapshotThatIsLoadedAgainKeepsLaterEntries() {
+        log.loadSnapshot(log.createSnapshot(3, MEMBERS, Bytes.EMPTY));
+        assertThat(log.lastIndex()).isEqualTo(5);
+    }
+
+    @Test
+    void emptyReadWantsNothing() {
+        var small = new Node(Node.config(), 1).log;
+        assertThat(small.entries(2, 2, 99)).isEmpty();
+        assertThat(small.wanted()).isZero();
+    }
+
+    @Test
+    void evictedSizeIsRoundedUpToAMegabyte() {
+        int half = 1 << 19;
+        var data =
+                Bytes.wrap(new byte[half - (int) Entry.normal(2, 1, Bytes.EMPTY).heapBytes()]);
+        var small = new RaftLog(0);
+        for (int index = 1; index <= 6; index++) {
+            small.loadEntries(List.of(Entry.normal(2, index, data)));
+        }
+        assertThat(List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L))
+                .map(index -> small.evictedBytesAfter(index) / half)
+                .containsExactly(6L, 6L, 4L, 4L, 2L, 2L, 0L);
+    }
+
+    @Test
+    void replacedEvictedEntryHasItsNewTerm() {
+        var small = new Node(Node.config(), 0).log;
+        small.loadEntries(List.of(entry(4, 2)));
+        assertThat(small.term(1)).isEqualTo(2);
+        assertThat(small.term(2)).isEqualTo(4);
+    }
 }

@@ -34,7 +34,8 @@ class RaftPaperTest {
     }
 
     private void handle() {
-        while (raft.hasReady()) {
+        for (int round = 0; raft.hasReady(); round++) {
+            assertThat(round).as("rounds of work").isLessThan(100);
             var ready = raft.ready();
             sent.addAll(ready.messages());
             raft.appended(ready);
@@ -190,7 +191,7 @@ class RaftPaperTest {
         for (int seed = 0; seed < 500; seed++) {
             raft = start(seed);
             int ticks = 0;
-            while (role() == RaftRole.FOLLOWER) {
+            while (role() == RaftRole.FOLLOWER && ticks < 2 * ELECTION) {
                 raft.tick();
                 ticks++;
             }

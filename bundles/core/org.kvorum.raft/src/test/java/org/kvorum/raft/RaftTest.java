@@ -20,7 +20,8 @@ class RaftTest {
     }
 
     private void finish(Raft raft) {
-        while (raft.hasReady()) {
+        for (int round = 0; raft.hasReady(); round++) {
+            assertThat(round).as("rounds of work").isLessThan(100);
             save(raft, raft.ready());
         }
     }
@@ -253,5 +254,12 @@ class RaftTest {
 
         raft.readIndex(Bytes.utf8("late"));
         assertThat(raft.ready().readStates()).containsExactly(new ReadState(2, Bytes.utf8("late")));
+    }
+
+    @Test
+    void onlyOneVoterAloneIsTheSoleVoter() {
+        assertThat(loneVoter().isSoleVoter()).isTrue();
+        assertThat(new Raft(RaftConfig.of(2, new Random(1)), log).isSoleVoter()).isFalse();
+        assertThat(new Node().raft.isSoleVoter()).isFalse();
     }
 }

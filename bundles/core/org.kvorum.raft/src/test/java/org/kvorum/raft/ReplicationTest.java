@@ -38,6 +38,7 @@ class ReplicationTest {
         "reject 4 4 1,                             PROBE 0 1 0 0+1",
         "accept 2; unreachable; accept 1,          PROBE 2 3 0",
         "accept 2; unreachable; reject 2 0 0,      PROBE 2 3 0",
+        "accept 2; unreachable; reject 4 0 0,      PROBE 2 3 0",
         "accept 5; unreachable; alive,             PROBE 5 6 0 5+0",
         "accept 5; unreachable; alive; propose,    PROBE 5 6 0 5+1",
         "accept 5; unreachable; accept 5,          REPLICATE 5 6 0",
@@ -122,6 +123,13 @@ class ReplicationTest {
     void partialAcceptanceEndsTheWait() {
         assertThat(run(new Node(config().withFlow(99, 1, 0)), "accept 0; accept 1; propose"))
                 .isEqualTo("REPLICATE 1 6 1 5+0");
+    }
+
+    @Test
+    void commitBeyondTheSentEntriesNeedsNoAppend() {
+        var node = new Node(config().withFlow(99, 1, 0));
+        assertThat(run(node, "accept 0; other 5; alive; propose; other 6; accept 1"))
+                .isEqualTo("REPLICATE 1 6 1");
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft.scenario;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -271,7 +273,8 @@ final class Laboratory {
         var out = new StringBuilder();
         var ids = command.arguments().isEmpty() ? List.copyOf(benches.keySet()) : command.ids();
         boolean moved = true;
-        while (moved) {
+        for (int round = 0; moved; round++) {
+            assertThat(round).as("rounds of work").isLessThan(100);
             moved = false;
             for (long id : ids) {
                 moved |= settle(id, out);
@@ -295,7 +298,8 @@ final class Laboratory {
     private boolean settle(long id, StringBuilder out) {
         var bench = bench(id);
         boolean any = bench.raft.hasReady() || !bench.writing.isEmpty() || !bench.applying.isEmpty();
-        while (bench.raft.hasReady() || !bench.writing.isEmpty() || !bench.applying.isEmpty()) {
+        for (int round = 0; bench.raft.hasReady() || !bench.writing.isEmpty() || !bench.applying.isEmpty(); round++) {
+            assertThat(round).as("rounds of work").isLessThan(100);
             if (bench.raft.hasReady()) {
                 out.append("> ").append(id).append(" handles\n").append(indented(Trace.of(take(bench))));
             }
