@@ -107,10 +107,6 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.failpoints</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.storage.rocksdb</artifactId>
       <scope>runtime</scope>
     </dependency>

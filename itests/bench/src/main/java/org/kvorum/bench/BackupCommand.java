@@ -14,8 +14,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backup",
         description =
-                "The cost of --backup-to for one member under a steady load, the lag of its backup, and the time of a"
-                        + " restore until the member serves. Both servers restore a snapshot of the same data, and"
+                "The time of a restore until the member serves. Both servers restore a snapshot of the same data, and"
                         + " Kvorum also its backup. kvorumctl and kvorumutl must be in the directory of --kvorum; etcdctl and etcdutl in that of --etcd.")
 final class BackupCommand extends CompareCommands.Base {
     private static final int FILL_BATCH = 100;
@@ -24,32 +23,11 @@ final class BackupCommand extends CompareCommands.Base {
     private int rounds;
 
     @Option(
-            names = "--rate",
-            paramLabel = "N",
-            defaultValue = "10000",
-            description = "Puts a second. Default: ${DEFAULT-VALUE}")
-    private int rate;
-
-    @Option(
-            names = "--duration",
-            paramLabel = "TIME",
-            defaultValue = "30s",
-            description = "How long the puts are measured; 0s leaves them out. Default: ${DEFAULT-VALUE}")
-    private Duration duration = Duration.ZERO;
-
-    @Option(
-            names = "--warmup",
-            paramLabel = "TIME",
-            defaultValue = "30s",
-            description = "How long they run before that. Default: ${DEFAULT-VALUE}")
-    private Duration warmup = Duration.ZERO;
-
-    @Option(
             names = "--key-space",
             paramLabel = "N",
             defaultValue = "1000000",
             description =
-                    "Number of keys in the snapshot that is restored; 0 leaves the restore out. Default: ${DEFAULT-VALUE}")
+                    "Number of keys in the snapshot that is restored. Default: ${DEFAULT-VALUE}")
     private long keySpace;
 
     @Option(
@@ -81,6 +59,6 @@ final class BackupCommand extends CompareCommands.Base {
         if (members() != 1 || Security.tls() != null) {
             throw new IOException("backup measures one member without TLS");
         }
-        return comparison.backups(new Backups(rate, warmup, duration, logEntries));
+        return comparison.backups(new Backups(logEntries));
     }
 }

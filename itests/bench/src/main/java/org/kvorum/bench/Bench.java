@@ -15,7 +15,7 @@ import picocli.CommandLine.HelpCommand;
             "Measures the throughput, latency and costs of a server with etcd's v3 API.",
             "",
             "The single loads (put, range, ...) need a running server. The comparisons (overview, compare,"
-                    + " cold-start, cold, restart, memory, allocation, failover, repair, backup, kubernetes, large) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
+                    + " cold-start, cold, failover, backup, kubernetes, large) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
                     + " data directories, one at a time, and stop them again.",
             ""
         },
@@ -45,22 +45,16 @@ import picocli.CommandLine.HelpCommand;
             LoadCommands.Put.class,
             LoadCommands.Range.class,
             LoadCommands.Txn.class,
-            LoadCommands.Mixed.class,
             LoadCommands.Fanout.class,
             LoadCommands.LeaseGrant.class,
             LoadCommands.KeepAlive.class,
-            LoadCommands.LargeReads.class,
             LoadCommands.Fill.class,
             CompareCommands.OverviewOfAll.class,
             CompareCommands.Compare.class,
             CompareCommands.ColdStart.class,
             CompareCommands.ColdLoad.class,
-            CompareCommands.Restart.class,
-            CompareCommands.Memory.class,
-            CompareCommands.AllocationOfRequests.class,
             SmallCommand.class,
             CompareCommands.Loss.class,
-            RepairCommand.class,
             BackupCommand.class,
             KubernetesCommand.class,
             LargeCommand.class,

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.bench.compare.Allocation;
 import org.kvorum.bench.compare.Cold;
 import org.kvorum.bench.compare.Comparison;
 import org.kvorum.bench.compare.Failover;
@@ -232,8 +231,7 @@ final class CompareCommands {
                 "Runs loads on Kvorum and etcd alternately. Loads with 1 in the name have one client, those with 1000 have"
                         + " 1,000 clients over 100 connections; watch-fanout has 1,000 watchers on 100 streams over 10"
                         + " connections; its operations are delivered events, and its latencies are those of the last watcher. In pages-10, ten"
-                        + " clients read 1,000 keys with each request. put-half has a fixed rate: half of what the same server reaches"
-                        + " in put-1000.",
+                        + " clients read 1,000 keys with each request.",
                 "",
                 "With --members 3 the connections are spread over the members; a load whose name ends in -leader goes to the"
                         + " leader only (put-1000-leader). The columns after RSS are the resident memory of the leader and of"
@@ -246,14 +244,12 @@ final class CompareCommands {
                 split = ",",
                 paramLabel = "NAME",
                 description =
-                        "The loads, in this order: put-1, put-1000, put-half, range-1, range-1000, range-serializable-1000,"
-                                + " mixed-1000, txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100, lock-100, and with --tls"
-                                + " handshake-10; any of them with -leader or -follower, and with --users also with -logins, while 100 other clients log"
-                                + " in. Default: all of these, and with several members those that are useful for a cluster."
-                                + " Only on request: member-add, until a learner has caught up; pages-4k, in which two"
-                                + " clients read pages of 500 out of 50,000 values of 4 kB; pages-4k-shuffled, the same"
-                                + " with keys that were not written in key order; and, as the last load,"
-                                + " lease-stream, which keeps 50,000 leases of 10 s alive on one stream for 30 s")
+                        "The loads, in this order: put-1, put-1000, range-1, range-1000, range-serializable-1000,"
++ " txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100,"
++ " and with --tls handshake-10; any of them with -leader or -follower."
++ " Default: all of these, and with several members those that are useful for a cluster."
++ " Only on request: pages-4k, in which two clients read pages of 500 out of 50,000"
++ " values of 4 kB; pages-4k-shuffled, the same with keys not written in key order")
         private List<String> names = List.of();
 
         @Option(
@@ -284,9 +280,6 @@ final class CompareCommands {
                 defaultValue = "0s",
                 description = "The round-trip time between members, which a relay adds. Default: no relay")
         private Duration roundTrip = Duration.ZERO;
-
-        @Option(names = "--users", description = "Enable authentication; requests come from a user with a role")
-        private boolean users;
 
         @Option(
                 names = "--key-space",
@@ -328,7 +321,7 @@ final class CompareCommands {
                 }
             }
             PeerDelay.use(roundTrip);
-            return comparison.loads(names.isEmpty() ? loads().names(members()) : names, users);
+            return comparison.loads(names.isEmpty() ? loads().names(members()) : names);
         }
     }
 
@@ -385,28 +378,8 @@ final class CompareCommands {
                 description = "Time of each load. Default: ${DEFAULT-VALUE}")
         private Duration duration = Duration.ZERO;
 
-        @Option(
-                names = "--new-leader-after",
-                paramLabel = "TIME",
-                defaultValue = "0s",
-                description =
-                        "Let the leader of several --members serve all requests for this time, then kill it and measure"
-                                + " the others. Default: measure directly after the start")
-        private Duration leaderFor = Duration.ZERO;
-
-        @Option(
-                names = "--idle-before",
-                paramLabel = "TIME",
-                defaultValue = "0s",
-                description = "Leave the servers without requests for this time after their first answer."
-                        + " Default: the load begins at once")
-        private Duration idleBefore = Duration.ZERO;
-
         @Option(names = "--loads", paramLabel = "NAME", split = ",", description = "put, range, or both. Default: both")
         private List<String> loads = Cold.LOADS;
-
-        @Option(names = "--plot", paramLabel = "FILE", description = "Also draw the latency by second as SVG")
-        private @Nullable Path plot;
 
         @Override
         int rounds() {
@@ -418,12 +391,7 @@ final class CompareCommands {
             if (!Cold.LOADS.containsAll(loads)) {
                 throw new IllegalArgumentException("--loads has " + loads + ", but the loads are " + Cold.LOADS);
             }
-            Measurements measurements =
-                    comparison.cold(new Cold(loads, rate, duration, VALUE_BYTES, idleBefore, leaderFor));
-            if (plot != null) {
-                Plots.latencyBySecond(measurements, List.of(KVORUM, ETCD), plot);
-            }
-            return measurements;
+            return comparison.cold(new Cold(loads, rate, duration, VALUE_BYTES));
         }
     }
 
@@ -470,7 +438,7 @@ final class CompareCommands {
 
         private static Overview overview(List<String> cold, String... warm) {
             return new Overview(
-                    new Cold(cold, RATE, MEASURED, VALUE_BYTES, Duration.ZERO, Duration.ZERO), List.of(warm));
+                    new Cold(cold, RATE, MEASURED, VALUE_BYTES), List.of(warm));
         }
 
         @Override
@@ -487,149 +455,6 @@ final class CompareCommands {
                 Plots.bars(table, Overview.RSS, "idle|put-1000", List.of(KVORUM, ETCD), plots.resolve("memory.png"));
             }
             return table;
-        }
-    }
-
-    @Command(
-            name = "restart",
-            description =
-                    "Time from starting the program on a data directory full of keys to the first answered linearizable"
-                            + " read, and the time it takes to stop on SIGTERM. With several members, as for cold-start.")
-    static final class Restart extends Base {
-        @Option(
-                names = "--rounds",
-                paramLabel = "N",
-                defaultValue = "5",
-                description = "Rounds. Default: ${DEFAULT-VALUE}")
-        private int rounds;
-
-        @Option(
-                names = "--keys",
-                paramLabel = "N",
-                defaultValue = "1000000",
-                description = "Keys. Default: ${DEFAULT-VALUE}")
-        private long keys;
-
-        @Option(
-                names = "--value-size",
-                paramLabel = "BYTES",
-                defaultValue = "256",
-                description = "Size of each value. Default: ${DEFAULT-VALUE}")
-        private int valueSize;
-
-        @Option(
-                names = "--batch",
-                paramLabel = "N",
-                defaultValue = "1",
-                description = "Puts per transaction when writing the keys. Higher is faster, but gives fewer and larger"
-                        + " log entries than normal use. The server keeps a fixed number of them, so memory and restart get worse."
-                        + " Default: ${DEFAULT-VALUE}")
-        private int batch;
-
-        @Override
-        int rounds() {
-            return rounds;
-        }
-
-        @Override
-        Loads loads() {
-            return new Loads(keys, valueSize, batch, Duration.ZERO, Duration.ZERO);
-        }
-
-        @Override
-        Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-            return comparison.restart();
-        }
-    }
-
-    @Command(
-            name = "memory",
-            description = "Resident memory with many keys, after writing them and some time after a restart. Anonymous"
-                    + " memory does not include pages of files, which the kernel can drop at any time.")
-    static final class Memory extends Base {
-        @Option(
-                names = "--rounds",
-                paramLabel = "N",
-                defaultValue = "1",
-                description = "Rounds. Default: ${DEFAULT-VALUE}")
-        private int rounds;
-
-        @Option(
-                names = "--keys",
-                paramLabel = "N",
-                defaultValue = "1000000",
-                description = "Keys. Default: ${DEFAULT-VALUE}")
-        private long keys;
-
-        @Option(
-                names = "--value-size",
-                paramLabel = "BYTES",
-                defaultValue = "256",
-                description = "Size of each value. Default: ${DEFAULT-VALUE}")
-        private int valueSize;
-
-        @Option(
-                names = "--batch",
-                paramLabel = "N",
-                defaultValue = "1",
-                description = "Puts per transaction when writing the keys. Higher is faster, but gives fewer and larger"
-                        + " log entries than normal use. The server keeps a fixed number of them, so memory and restart get worse."
-                        + " Default: ${DEFAULT-VALUE}")
-        private int batch;
-
-        @Option(
-                names = "--settle",
-                paramLabel = "TIME",
-                defaultValue = "10s",
-                description = "Time between the restart and the measurement. Default: ${DEFAULT-VALUE}")
-        private Duration settle = Duration.ZERO;
-
-        @Override
-        int rounds() {
-            return rounds;
-        }
-
-        @Override
-        Loads loads() {
-            return new Loads(keys, valueSize, batch, Duration.ZERO, Duration.ZERO);
-        }
-
-        @Override
-        Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-            return comparison.memory(settle);
-        }
-    }
-
-    @Command(
-            name = "allocation",
-            description = "Bytes that a server allocates for each request, by its own metrics. They hardly depend on"
-                    + " other work of the machine, so this shows early when a request becomes more expensive.")
-    static final class AllocationOfRequests extends Base {
-        @Option(
-                names = "--rounds",
-                paramLabel = "N",
-                defaultValue = "1",
-                description = "Rounds. Default: ${DEFAULT-VALUE}")
-        private int rounds;
-
-        @Option(
-                names = "--total",
-                paramLabel = "N",
-                defaultValue = "100000",
-                description = "Requests of each load, after as many others to warm up. Default: ${DEFAULT-VALUE}")
-        private long total;
-
-        @Override
-        int rounds() {
-            return rounds;
-        }
-
-        @Override
-        Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-            if (Security.tls() != null) {
-                throw new IOException("allocation reads the servers' metrics without TLS: leave out --tls");
-            }
-            return comparison.allocation(new Allocation(total, VALUE_BYTES));
         }
     }
 

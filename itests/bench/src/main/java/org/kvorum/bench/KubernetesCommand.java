@@ -3,12 +3,10 @@ package org.kvorum.bench;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.bench.compare.Comparison;
 import org.kvorum.bench.compare.Kubernetes;
 import org.kvorum.bench.compare.Measurements;
@@ -117,13 +115,6 @@ final class KubernetesCommand extends PodCommand {
             description = "With --endpoints: the processes of the members, for their CPU and memory")
     private List<Long> pids = List.of();
 
-    @Option(
-            names = "--plot",
-            paramLabel = "FILE",
-            description = "Draw the CPU usage in each minute to this PNG file. Needs a run of more than ten minutes,"
-                    + " for which the table also has a row for each minute")
-    private @Nullable Path plot;
-
     @Override
     List<ServerKind> servers() throws IOException {
         return endpoints.isEmpty() ? super.servers() : List.of();
@@ -142,10 +133,6 @@ final class KubernetesCommand extends PodCommand {
                 new Timing(speedup, STEP_WARMUP, step, STEP_TIMEOUT));
         if (endpoints.isEmpty()) {
             Measurements measurements = comparison.kubernetes(kubernetes);
-            if (plot != null) {
-                Plots.cpuByMinute(
-                        measurements, servers().stream().map(ServerKind::name).toList(), plot);
-            }
             return measurements;
         }
         List<InetSocketAddress> members =

@@ -8,14 +8,11 @@ import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.FillLoad;
 import org.kvorum.bench.load.KeepAliveLoad;
 import org.kvorum.bench.load.Keys;
-import org.kvorum.bench.load.LargeReaders;
 import org.kvorum.bench.load.LeaseGrantLoad;
-import org.kvorum.bench.load.MixedLoad;
 import org.kvorum.bench.load.PutLoad;
 import org.kvorum.bench.load.RangeLoad;
 import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.TxnLoad;
-import org.kvorum.bench.load.Values;
 import org.kvorum.bench.load.WatchFanout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -119,24 +116,6 @@ final class LoadCommands {
         }
     }
 
-    @Command(name = "mixed", description = "Linearizable reads and puts. Writes the key space first.")
-    static final class Mixed extends Base {
-        @Mixin
-        private final KeyOptions key = new KeyOptions();
-
-        @Option(
-                names = "--reads",
-                paramLabel = "SHARE",
-                defaultValue = "0.8",
-                description = "Share of reads." + DEFAULT)
-        private double reads;
-
-        @Override
-        Result measure(Engine engine) throws InterruptedException {
-            return engine.run(new MixedLoad(key.keys(), key.values(), reads), run.plan());
-        }
-    }
-
     @Command(
             name = "watch-fanout",
             description =
@@ -186,47 +165,6 @@ final class LoadCommands {
         @Override
         Result measure(Engine engine) throws InterruptedException {
             return new WatchFanout("bench/watched", watchers, streams, valueSize, putsInFlight).run(engine, run.plan());
-        }
-    }
-
-    @Command(
-            name = "large-reads",
-            description =
-                    "Small puts while other clients read all large values repeatedly: by gRPC, by the JSON gateway, and by"
-                            + " deletes that return the previous values. Writes the large values first. Only the puts are measured; the"
-                            + " notes describe the reads.")
-    static final class LargeReads extends Base {
-        private static final String PREFIX = "large/";
-
-        @Option(
-                names = "--large-keys",
-                paramLabel = "N",
-                defaultValue = "500",
-                description = "Number of large values." + DEFAULT)
-        private int largeKeys;
-
-        @Option(
-                names = "--large-size",
-                paramLabel = "BYTES",
-                defaultValue = "1000000",
-                description = "Size of each." + DEFAULT)
-        private int largeSize;
-
-        @Option(
-                names = "--readers",
-                paramLabel = "N",
-                defaultValue = "10",
-                description = "Clients that read everything." + DEFAULT)
-        private int readers;
-
-        @Override
-        Result measure(Engine engine) throws InterruptedException {
-            Values large = new Values(largeSize, largeKeys);
-            engine.runAll(new FillLoad(new Keys(PREFIX, largeKeys), large, 1), largeKeys);
-            try (LargeReaders reading = new LargeReaders(run.addresses().get(0), PREFIX, large, readers)) {
-                PutLoad puts = new PutLoad(new Keys("small/", 1000), new Values(100, 1), false);
-                return engine.run(puts, run.plan()).with(reading.notes());
-            }
         }
     }
 

@@ -5,13 +5,11 @@ import java.awt.Color;
 import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -19,18 +17,13 @@ import javax.imageio.ImageIO;
 import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.CategoryChart;
 import org.knowm.xchart.CategoryChartBuilder;
-import org.knowm.xchart.VectorGraphicsEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.XYSeries.XYSeriesRenderStyle;
 import org.knowm.xchart.internal.chartpart.Chart;
-import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
-import org.kvorum.bench.compare.Cold;
 import org.kvorum.bench.compare.Fault;
 import org.kvorum.bench.compare.Impact;
-import org.kvorum.bench.compare.Kubernetes;
 import org.kvorum.bench.compare.Measurements;
 import org.kvorum.bench.compare.Metric;
 import org.kvorum.bench.load.Trickle.Outcome;
@@ -68,28 +61,6 @@ final class Plots {
             medians.keySet().removeIf(Pattern.compile(rows).asPredicate().negate());
             if (!medians.isEmpty()) {
                 chart.addSeries(server, List.copyOf(medians.keySet()), List.copyOf(medians.values()));
-            }
-        }
-        save(chart, file);
-    }
-
-    /** Writes a PNG file with the CPU usage during the Kubernetes load: one line for each server. */
-    static void cpuByMinute(Measurements measurements, List<String> servers, Path file) throws IOException {
-        XYChart chart = new XYChartBuilder()
-                .width(WIDTH)
-                .height(HEIGHT * 2 / 3)
-                .xAxisTitle("minute")
-                .yAxisTitle("CPU ms/s")
-                .build();
-        chart.getStyler()
-                .setYAxisMin(0.0)
-                .setXAxisDecimalPattern("0")
-                .setChartBackgroundColor(Color.WHITE)
-                .setSeriesColors(COLORS);
-        for (String server : servers) {
-            List<Double> usage = Kubernetes.cpuByMinute(measurements, server);
-            if (!usage.isEmpty()) {
-                chart.addSeries(server, usage).setMarker(SeriesMarkers.NONE);
             }
         }
         save(chart, file);
@@ -166,40 +137,5 @@ final class Plots {
     private static void save(Chart<?, ?> chart, Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         BitmapEncoder.saveBitmap(chart, file.toString(), BitmapEncoder.BitmapFormat.PNG);
-    }
-
-    /** Writes an SVG file with the latency in the first seconds after a start: one line for each server and load. */
-    static void latencyBySecond(Measurements seconds, List<String> servers, Path file) throws IOException {
-        XYChart chart = new XYChartBuilder()
-                .width(WIDTH)
-                .height(HEIGHT)
-                .xAxisTitle("seconds")
-                .yAxisTitle("p99 ms")
-                .build();
-        // Each character of a label is a shape of its own in the file, so there are few and short ones.
-        chart.getStyler()
-                .setYAxisLogarithmic(true)
-                .setYAxisDecimalPattern("0.#")
-                .setXAxisDecimalPattern("0")
-                .setXAxisTickMarkSpacingHint(120)
-                .setYAxisTickMarkSpacingHint(80)
-                .setPlotGridLinesVisible(false)
-                .setChartBackgroundColor(Color.WHITE)
-                .setLegendPosition(LegendPosition.InsideNE);
-        for (String load : Cold.LOADS) {
-            for (String server : servers) {
-                List<Double> latencies = seconds.latenciesBySecond(load, server);
-                List<Integer> numbers = new ArrayList<>();
-                for (int second = 1; second <= latencies.size(); second++) {
-                    numbers.add(second);
-                }
-                if (!latencies.isEmpty()) {
-                    chart.addSeries(server + ", " + load, numbers, latencies).setMarker(SeriesMarkers.NONE);
-                }
-            }
-        }
-        try (OutputStream out = Files.newOutputStream(file)) {
-            VectorGraphicsEncoder.saveVectorGraphic(chart, out, VectorGraphicsFormat.SVG);
-        }
     }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "small",
         description = "The costs of a nearly idle installation on a small machine. Each case starts a new cluster, and"
-                + " warms up with a fixed number of requests. A round takes about six minutes for each server.")
+                + " warms up with a fixed number of requests. A round takes about three minutes for each server.")
 final class SmallCommand extends CompareCommands.Base {
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "1", description = "Rounds. Default: ${DEFAULT-VALUE}")
     private int rounds;
@@ -24,8 +24,7 @@ final class SmallCommand extends CompareCommands.Base {
             paramLabel = "NAME",
             description =
                     "idle (three members; Kvorum with --auto-repair), writes (10 puts per second; nothing else may"
-                            + " write to the device of --temp), size (large values), writer (one client), overlap (reads and"
-                            + " renewals with a round trip of 40 ms), burst (latency after large values), restart (with 0.25"
+                            + " write to the device of --temp), restart (with 0.25"
                             + " CPU; needs root for a control group). Default: all")
     private List<Small.Case> cases = List.of(Small.Case.values());
 

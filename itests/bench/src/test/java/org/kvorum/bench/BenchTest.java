@@ -79,8 +79,8 @@ class BenchTest {
     void everyCommandExplainsItself() {
         CommandLine bench = Bench.commandLine();
         assertThat(bench.getSubcommands())
-                .containsKeys("put", "range", "txn", "mixed", "watch-fanout", "lease-grant", "lease-keepalive", "fill")
-                .containsKeys("compare", "cold-start", "restart", "memory", "allocation", "failover", "engines")
+                .containsKeys("put", "range", "txn", "watch-fanout", "lease-grant", "lease-keepalive", "fill")
+                .containsKeys("compare", "cold-start", "failover", "engines")
                 .containsKeys("kubernetes", "large");
         bench.getSubcommands().forEach((name, command) -> assertThat(command.getUsageMessage())
                 .contains("Usage: bench " + name));

@@ -8,40 +8,24 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoublePredicate;
 import java.util.stream.Stream;
-import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Ticks;
 
 /**
- * Measures the continuous backup of one member to a directory, and a restore.
+ * Measures the restore of one member.
  *
- * @param ratePerSecond of the puts
- * @param warmup before the puts are measured
- * @param duration of their measurement
  * @param logEntries the number of puts between the snapshot and the restore
  */
-public record Backups(int ratePerSecond, Duration warmup, Duration duration, long logEntries) {
-    private static final Metric THROUGHPUT = new Metric("ops/s", 0);
-    private static final Metric P50 = new Metric("p50 µs", 0);
-    private static final Metric P99 = new Metric("p99 µs", 0);
-    private static final Metric CPU = new Metric("CPU µs/op", 2);
-    private static final Metric MORE_CPU = new Metric("more CPU %", 1);
-    private static final Metric LAG = new Metric("lag ms", 0);
+public record Backups(long logEntries) {
     private static final Metric TOOL = new Metric("tool s", 1);
     private static final Metric SERVES = new Metric("serves after s", 1);
 
     private static final String LAG_SECONDS = "kvorum_backup_lag_seconds";
     private static final String LAST_SNAPSHOT = "kvorum_backup_last_snapshot_timestamp_seconds";
-    private static final long PUT_KEYS = 100_000;
     private static final int PUT_BYTES = 256;
     private static final Duration LOOK = Duration.ofMillis(20);
     private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -50,66 +34,7 @@ public record Backups(int ratePerSecond, Duration warmup, Duration duration, lon
 
     Measurements measurements() {
         return new Measurements(
-                "what", List.of(THROUGHPUT, P50, P99, CPU, MORE_CPU, LAG.most("most lag ms"), TOOL, SERVES));
-    }
-
-    /** Runs the same puts with a backup and without, each on a new member. The order changes with the round. */
-    void measurePuts(Cluster plain, int round, Measurements measurements, Narrator narrator)
-            throws IOException, InterruptedException {
-        Map<Boolean, Map<Metric, Double>> values = new HashMap<>();
-        for (boolean backup : List.of(round % 2 == 1, round % 2 == 0)) {
-            try (Cluster cluster = plain.with(backup ? List.of("--backup-to", target(plain)) : List.of())) {
-                values.put(backup, puts(cluster, backup, narrator));
-            }
-            Comparison.delete(plain.directory());
-        }
-        Map<Metric, Double> without = Objects.requireNonNull(values.get(false));
-        Map<Metric, Double> with = Objects.requireNonNull(values.get(true));
-        with.put(MORE_CPU, 100 * (with.getOrDefault(CPU, Double.NaN) / without.getOrDefault(CPU, Double.NaN) - 1));
-        measurements.add("puts without a backup", plain.kind().name(), without);
-        measurements.add("puts with a backup", plain.kind().name(), with);
-    }
-
-    private Map<Metric, Double> puts(Cluster cluster, boolean backup, Narrator narrator)
-            throws IOException, InterruptedException {
-        cluster.start();
-        cluster.awaitReady();
-        Result result =
-                new Loads(PUT_KEYS, PUT_BYTES, 1, warmup, duration).putsAtRate(ratePerSecond, cluster, narrator);
-        narrator.finished(backup ? "with a backup" : "without a backup", result);
-        Map<Metric, Double> values = new HashMap<>(
-                Map.of(THROUGHPUT, result.perSecond(), P50, result.latencyMicros(50), P99, result.latencyMicros(99)));
-        result.serverCpuMicrosPerOperation().ifPresent(cpu -> values.put(CPU, cpu));
-        if (backup) {
-            values.put(LAG, largestLagSeconds(cluster, narrator) * 1e3);
-        }
-        cluster.stop();
-        return values;
-    }
-
-    /** Runs the puts once more, because the frequent requests for the metrics cost CPU. */
-    private double largestLagSeconds(Cluster cluster, Narrator narrator) throws IOException, InterruptedException {
-        AtomicBoolean ended = new AtomicBoolean();
-        FutureTask<Double> watch = new FutureTask<>(() -> {
-            double most = 0;
-            while (!ended.get()) {
-                most = Math.max(most, metric(cluster, LAG_SECONDS));
-                Comparison.pause(LOOK);
-            }
-            return most;
-        });
-        new Thread(watch, "lag of the backup").start();
-        try {
-            Loads loads = new Loads(PUT_KEYS, PUT_BYTES, 1, Duration.ZERO, duration);
-            narrator.finished("while the lag is watched", loads.putsAtRate(ratePerSecond, cluster, narrator));
-        } finally {
-            ended.set(true);
-        }
-        try {
-            return watch.get();
-        } catch (ExecutionException failed) {
-            throw new IOException("cannot watch the lag: " + failed.getCause(), failed);
-        }
+                "what", List.of(TOOL, SERVES));
     }
 
     /** Fills the member, saves its data, deletes them, and measures the way back. */

@@ -7,13 +7,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +23,6 @@ import org.kvorum.bench.h2.FirstResponses;
 import org.kvorum.bench.load.LeaderSearch;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Ticks;
-import org.kvorum.failpoints.Gofail;
 
 /**
  * A cluster of one or more members of one kind on this machine. The members keep their ports and their data when they
@@ -42,7 +37,6 @@ public final class Cluster implements AutoCloseable {
     private final Path directory;
     private final Consumer<String> complaints;
     private final List<ServerProcess> members = new ArrayList<>();
-    private final Map<Seat, String> failPoints = new HashMap<>();
     private long spawnedNanos;
 
     /**
@@ -105,12 +99,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private ServerProcess process(Seat seat) throws IOException {
-        String address = failPoints.get(seat);
-        Map<String, String> variables = address == null ? Map.of() : Map.of("GOFAIL_HTTP", address);
-        ServerKind server = address == null
-                ? kind
-                : kind.with(List.of("--plugins-dir", plugins().toString()));
-        return ServerProcess.start(server, seat, seats, directory.resolve(seat.name()), variables, complaints);
+        return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), Map.of(), complaints);
     }
 
     /** Starts a further member that was added, and returns at once. The caller stops it. */
@@ -118,37 +107,6 @@ public final class Cluster implements AutoCloseable {
         List<Seat> all = Stream.concat(seats.stream(), Stream.of(seat)).toList();
         return ServerProcess.start(
                 kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, Map.of(), complaints);
-    }
-
-    private Path plugins() {
-        return directory.resolve("plugins");
-    }
-
-    /** Lets the members serve their fail points, from their next start on. */
-    void serveFailPoints() throws IOException {
-        Files.createDirectories(plugins());
-        Files.setPosixFilePermissions(plugins(), PosixFilePermissions.fromString("rwx------"));
-        var jar = Path.of(URI.create(
-                Gofail.class.getProtectionDomain().getCodeSource().getLocation().toString()));
-        Files.setPosixFilePermissions(
-                Files.copy(jar, plugins().resolve("failpoints.jar"), StandardCopyOption.REPLACE_EXISTING),
-                PosixFilePermissions.fromString("rw-------"));
-        List<Seat> spare = Seat.free(seats.size(), Ticks.nanos());
-        for (int i = 0; i < seats.size(); i++) {
-            failPoints.put(seats.get(i), "127.0.0.1:" + spare.get(i).peerPort());
-        }
-    }
-
-    /** Sets what a member does at a fail point, for example {@code sleep(200)}. */
-    void setFailPoint(int index, String name, String term) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + failPoints.get(seats.get(index)) + "/" + name))
-                .PUT(HttpRequest.BodyPublishers.ofString(term))
-                .build();
-        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() != 204) {
-            throw new IOException("cannot set the fail point " + name + ": " + response.body());
-        }
     }
 
     /** Returns the value of a member's metric that has no labels. Does not work with TLS. */
@@ -227,29 +185,6 @@ public final class Cluster implements AutoCloseable {
     /** Returns the index of the leader, after all members agree on it. */
     int leader() throws IOException, InterruptedException {
         return LeaderSearch.among(addresses(), READY_LIMIT);
-    }
-
-    /** Something that only the leader does. */
-    interface Reign {
-        void run(InetSocketAddress leader) throws IOException, InterruptedException;
-    }
-
-    /**
-     * Kills the leader after it has done something, and returns the other members' addresses when they serve clients
-     * again.
-     */
-    List<InetSocketAddress> loseLeader(Reign reign) throws IOException, InterruptedException {
-        int leader = leader();
-        reign.run(member(leader).address());
-        member(leader).kill();
-        List<ServerProcess> others = new ArrayList<>(members);
-        others.remove(leader);
-        List<InetSocketAddress> addresses =
-                others.stream().map(ServerProcess::address).toList();
-        try (FirstResponses answers = FirstResponses.ofReadsAndPuts(addresses)) {
-            await(answers.all(), others);
-        }
-        return addresses;
     }
 
     /** Returns the resources used by all members together; empty if one of them is not running. */

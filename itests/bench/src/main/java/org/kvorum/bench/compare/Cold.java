@@ -2,7 +2,6 @@
 package org.kvorum.bench.compare;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Values;
 
 /**
- * Measures how fast a server is immediately after its start, or a cluster after the loss of its leader: a fixed rate of
+ * Measures how fast a server is immediately after its start: a fixed rate of
  * requests begins with the first response. The data is there already, because a server that has just written it would
  * not be cold.
  *
@@ -27,17 +26,12 @@ import org.kvorum.bench.load.Values;
  * @param ratePerSecond requests a second; 0 for as many as 1,000 clients can make
  * @param duration of the load after each start
  * @param valueBytes size of each value
- * @param idleBefore how long the servers are left without requests after their first response
- * @param leaderFor how long the first leader serves all requests before it is killed, and the other members are
- *     measured; zero to measure directly after the start
  */
 public record Cold(
         List<String> loads,
         int ratePerSecond,
         Duration duration,
-        int valueBytes,
-        Duration idleBefore,
-        Duration leaderFor) {
+        int valueBytes) {
     /** The names of all loads. */
     public static final List<String> LOADS = List.of("put", "range");
 
@@ -77,24 +71,19 @@ public record Cold(
             }
             cluster.start();
             cluster.awaitReady();
-            Thread.sleep(idleBefore.toMillis());
-            List<InetSocketAddress> servers = cluster.addresses();
-            if (!leaderFor.isZero()) {
-                servers = cluster.loseLeader(leader -> run(load, leaderFor, List.of(leader), cluster, narrator));
-            }
-            results.accept(run(load, duration, servers, cluster, narrator));
+            results.accept(run(load, cluster, narrator));
             cluster.stop();
         }
     }
 
-    private Result run(Load load, Duration time, List<InetSocketAddress> servers, Cluster cluster, Narrator narrator)
+    private Result run(Load load, Cluster cluster, Narrator narrator)
             throws IOException, InterruptedException {
         boolean full = ratePerSecond == 0;
         try (Engine engine =
-                Engine.open(servers, full ? FULL_LOAD_CONNECTIONS : CONNECTIONS, 1, cluster::usage, narrator)) {
+                Engine.open(cluster.addresses(), full ? FULL_LOAD_CONNECTIONS : CONNECTIONS, 1, cluster::usage, narrator)) {
             // As many clients as requests a second, so that a server may stop for a second.
             int clients = full ? FULL_LOAD_CLIENTS : ratePerSecond;
-            Result result = engine.run(load, new Plan(clients, Duration.ZERO, time, 0, ratePerSecond, 1));
+            Result result = engine.run(load, new Plan(clients, Duration.ZERO, duration, 0, ratePerSecond, 1));
             narrator.finished(load.name(), result);
             return result;
         }

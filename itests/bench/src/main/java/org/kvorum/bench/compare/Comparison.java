@@ -11,11 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.kvorum.bench.h2.Security;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Ticks;
@@ -39,12 +37,6 @@ public final class Comparison {
     private static final Metric START_CPU = new Metric("start CPU ms", 0);
     private static final Metric STOP = new Metric("stop ms", 0);
     private static final Metric RSS_AT_START = new Metric("RSS MB at first read", 0);
-
-    private static final Metric RSS_FILLED = new Metric("RSS MB filled", 0);
-    private static final Metric RSS_SETTLED = new Metric("RSS MB after restart", 0);
-    private static final Metric ANONYMOUS_SETTLED = new Metric("of it anonymous", 0);
-    private static final Metric FILL_SECONDS = new Metric("fill s", 1);
-    private static final Metric DATA = new Metric("data dir MB", 0);
 
     private static final double KB_PER_MB = 1024;
     private static final Duration GENERATOR_WARMUP = Duration.ofSeconds(5);
@@ -71,10 +63,8 @@ public final class Comparison {
 
     /**
      * In each round, starts each server with an empty data directory and runs the named loads in order.
-     *
-     * @param users whether to enable authentication before
      */
-    public Measurements loads(List<String> names, boolean users) throws IOException, InterruptedException {
+    public Measurements loads(List<String> names) throws IOException, InterruptedException {
         List<Metric> metrics = new ArrayList<>(List.of(THROUGHPUT, P50, P99, P999, CPU, CLIENT_CPU, STORE, RSS));
         metrics.addAll(RSS_OF_EACH.subList(0, members == 1 ? 0 : Math.min(members, RSS_OF_EACH.size())));
         Measurements measurements = new Measurements("load", metrics);
@@ -84,17 +74,12 @@ public final class Comparison {
             try (Cluster cluster = cluster(kind)) {
                 cluster.start();
                 cluster.awaitReady();
-                if (users) {
-                    Users.enable(cluster.addresses().get(0));
-                }
                 for (String name : names) {
                     Result result = loads.run(name, cluster, narrator);
                     measurements.add(name, kind.name(), values(result, cluster));
                     narrator.finished(name, result);
                 }
                 cluster.stop();
-            } finally {
-                Security.useToken("");
             }
             delete(home(kind));
         });
@@ -147,33 +132,6 @@ public final class Comparison {
         return measurements;
     }
 
-    /** Fills each server once, and restarts it on that data in each round. */
-    public Measurements restart() throws IOException, InterruptedException {
-        Measurements measurements = startMeasurements();
-        Map<ServerKind, Cluster> clusters = new LinkedHashMap<>();
-        try {
-            for (ServerKind kind : rounds.servers()) {
-                Cluster cluster = cluster(kind);
-                clusters.put(kind, cluster);
-                cluster.start();
-                cluster.awaitReady();
-                narrator.finished("fill " + kind.name(), loads.fill(cluster, narrator));
-                cluster.stop();
-            }
-            String row = "restart" + ofMembers() + " with " + loads.keySpace() + " keys";
-            rounds.run((kind, round) -> {
-                narrator.turn(kind, round);
-                measurements.add(row, kind.name(), startAndStop(Objects.requireNonNull(clusters.get(kind))));
-            });
-        } finally {
-            clusters.values().forEach(Cluster::close);
-        }
-        for (ServerKind kind : rounds.servers()) {
-            delete(home(kind));
-        }
-        return measurements;
-    }
-
     private String ofMembers() {
         return members == 1 ? "" : " of " + members;
     }
@@ -204,37 +162,6 @@ public final class Comparison {
         return values;
     }
 
-    /** In each round, fills each server, restarts it, and measures its memory after some time. */
-    public Measurements memory(Duration settle) throws IOException, InterruptedException {
-        Measurements measurements = new Measurements(
-                "what", List.of(FILL_SECONDS, RSS_FILLED, START, RSS_SETTLED, ANONYMOUS_SETTLED, DATA));
-        String row = loads.keySpace() + " keys of " + loads.valueBytes() + " B" + ofMembers();
-        rounds.run((kind, round) -> {
-            narrator.turn(kind, round);
-            delete(home(kind));
-            Map<Metric, Double> values = new LinkedHashMap<>();
-            try (Cluster cluster = cluster(kind)) {
-                cluster.start();
-                cluster.awaitReady();
-                Result fill = loads.fill(cluster, narrator);
-                narrator.finished("fill", fill);
-                values.put(FILL_SECONDS, fill.seconds());
-                rss(cluster, RSS_FILLED, values);
-                cluster.stop();
-                cluster.start();
-                values.put(START, cluster.awaitReady().allMillis());
-                pause(settle);
-                rss(cluster, RSS_SETTLED, values);
-                cluster.usage().ifPresent(usage -> values.put(ANONYMOUS_SETTLED, usage.anonymousKb() / KB_PER_MB));
-                values.put(DATA, DiskUsage.megabytes(cluster.dataDirectories().toList()));
-                cluster.stop();
-            }
-            measurements.add(row, kind.name(), values);
-            delete(home(kind));
-        });
-        return measurements;
-    }
-
     /** Causes each fault in a new cluster of each server, in each round. */
     public Failover.Results failover(Failover failover) throws IOException, InterruptedException {
         Failover.Results results = failover.results();
@@ -255,28 +182,10 @@ public final class Comparison {
         return results;
     }
 
-    /** Lets each cluster repair itself. Each round uses a new cluster. */
-    public Measurements repairs(Repairs repairs) throws IOException, InterruptedException {
-        Measurements measurements = repairs.measurements();
-        eachTurn(cluster -> {
-            repairs.run(cluster, loads, measurements, narrator);
-            cluster.stop();
-        });
-        return measurements;
-    }
-
-    /** Measures the backup of Kvorum, and the restore of each server. */
+    /** Measures the restore of each server. */
     public Measurements backups(Backups backups) throws IOException, InterruptedException {
         Measurements measurements = backups.measurements();
-        rounds.run((kind, round) -> {
-            narrator.turn(kind, round);
-            if (kind.name().equals(ServerKind.KVORUM) && !backups.duration().isZero()) {
-                withNewCluster(kind, cluster -> backups.measurePuts(cluster, round, measurements, narrator));
-            }
-            if (loads.keySpace() != 0) {
-                withNewCluster(kind, cluster -> backups.measureRestore(cluster, loads, measurements, narrator));
-            }
-        });
+        eachTurn(cluster -> backups.measureRestore(cluster, loads, measurements, narrator));
         return measurements;
     }
 
@@ -296,7 +205,7 @@ public final class Comparison {
 
     private void warmUpGenerator(Cold cold) throws IOException, InterruptedException {
         Cold shorter = new Cold(
-                cold.loads(), cold.ratePerSecond(), GENERATOR_WARMUP, cold.valueBytes(), Duration.ZERO, Duration.ZERO);
+                cold.loads(), cold.ratePerSecond(), GENERATOR_WARMUP, cold.valueBytes());
         for (ServerKind kind : rounds.servers()) {
             narrator.note("warming up the load generator with " + kind.name());
             cold(shorter, kind, cold.measurements());
@@ -348,13 +257,6 @@ public final class Comparison {
         return measurements;
     }
 
-    /** Counts the bytes that each server allocates for a request. */
-    public Measurements allocation(Allocation allocation) throws IOException, InterruptedException {
-        Measurements measurements = allocation.measurements();
-        eachTurn(cluster -> allocation.run(cluster, measurements, narrator));
-        return measurements;
-    }
-
     /** Compares cold and warm servers, and adds the results to the table. */
     public void overview(Overview overview, Measurements measurements) throws IOException, InterruptedException {
         if (!overview.cold().loads().isEmpty()) {
@@ -387,10 +289,6 @@ public final class Comparison {
             experiment.run(cluster);
         }
         delete(home(kind));
-    }
-
-    private static void rss(Cluster cluster, Metric metric, Map<Metric, Double> values) {
-        cluster.usage().ifPresent(usage -> values.put(metric, usage.residentKb() / KB_PER_MB));
     }
 
     static void pause(Duration time) {

@@ -121,14 +121,6 @@ public record Kubernetes(
         return micros == null ? Map.of() : Map.of(CPU, micros / 1e3 / after.secondsSince(before));
     }
 
-    /** Returns the CPU usage of a server in each minute, in ms/s; empty unless the runs were long. */
-    public static List<Double> cpuByMinute(Measurements measurements, String server) {
-        return measurements.medians(CPU, server).entrySet().stream()
-                .filter(row -> row.getKey().contains(MINUTE))
-                .map(Map.Entry::getValue)
-                .toList();
-    }
-
     private Map<Metric, Double> largest(
             Search start, ControlPlane plane, Store store, Measurements measurements, Narrator narrator)
             throws IOException, InterruptedException {

@@ -3,14 +3,12 @@ package org.kvorum.bench.compare;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bench.h2.Security;
 import org.kvorum.bench.load.Engine;
@@ -19,11 +17,7 @@ import org.kvorum.bench.load.Handshakes;
 import org.kvorum.bench.load.KeepAliveLoad;
 import org.kvorum.bench.load.Keys;
 import org.kvorum.bench.load.LeaseGrantLoad;
-import org.kvorum.bench.load.LeaseStream;
 import org.kvorum.bench.load.Load;
-import org.kvorum.bench.load.LockLoad;
-import org.kvorum.bench.load.Meter;
-import org.kvorum.bench.load.MixedLoad;
 import org.kvorum.bench.load.Plan;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Progress;
@@ -63,24 +57,18 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
     private static final int WATCH_STREAMS = 100;
     private static final int WATCH_CONNECTIONS = 11;
     private static final long TTL_SECONDS = 600;
-    private static final double SHARE_OF_READS = 0.8;
 
     /** The suffix of loads whose requests go to the leader only. */
     private static final String LEADER_ONLY = "-leader";
 
     private static final String FOLLOWER_ONLY = "-follower";
 
-    private static final String MEMBER_ADD = "member-add";
-    private static final String LEASE_STREAM = "lease-stream";
     private static final String LARGE_PAGES = "pages-4k";
     private static final String SHUFFLED_PAGES = LARGE_PAGES + "-shuffled";
 
-    /** The suffix of loads that run while other clients log in. */
-    private static final String LOGINS = "-logins";
-
     /** The default loads for a cluster of several members. */
     private static final List<String> OF_SEVERAL = List.of(
-            "put-1000", "put-1000" + LEADER_ONLY, "range-1000", "range-serializable-1000", "mixed-1000", "put-1");
+            "put-1000", "put-1000" + LEADER_ONLY, "range-1000", "range-serializable-1000", "put-1");
 
     /** Runs a load against the servers at these addresses. */
     @FunctionalInterface
@@ -96,25 +84,21 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
 
     /** Returns whether there is a load of this name. */
     public boolean has(String name) {
-        return find(base(name)) != null || name.equals(MEMBER_ADD);
+        return find(base(name)) != null;
     }
 
     private @Nullable Trial find(String name) {
         return switch (name) {
-            case LEASE_STREAM -> Loads::leaseStream;
             case LARGE_PAGES, SHUFFLED_PAGES -> largePages(name);
             default -> trials().get(name);
         };
     }
 
     private static String base(String name) {
-        return name.replace(LEADER_ONLY, "").replace(FOLLOWER_ONLY, "").replace(LOGINS, "");
+        return name.replace(LEADER_ONLY, "").replace(FOLLOWER_ONLY, "");
     }
 
     Result run(String name, Cluster cluster, Progress progress) throws IOException, InterruptedException {
-        if (name.equals(MEMBER_ADD)) {
-            return addMember(cluster, progress);
-        }
         Trial trial = find(base(name));
         if (trial == null) {
             throw new IllegalArgumentException("no load '" + name + "'");
@@ -125,7 +109,7 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         } else if (name.endsWith(FOLLOWER_ONLY)) {
             servers = List.of(servers.get((cluster.leader() + 1) % servers.size()));
         }
-        return (name.contains(LOGINS) ? duringLogins(trial) : trial).run(servers, cluster::usage, progress);
+        return trial.run(servers, cluster::usage, progress);
     }
 
     private Map<String, Trial> trials() {
@@ -134,11 +118,9 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         Map<String, Trial> trials = new LinkedHashMap<>();
         trials.put("put-1", one(new PutLoad(keys, values, false)));
         trials.put("put-1000", many(new PutLoad(keys, values, false)));
-        trials.put("put-half", atHalfRate(new PutLoad(keys, values, false)));
         trials.put("range-1", one(new RangeLoad(keys, values, false, true)));
         trials.put("range-1000", many(new RangeLoad(keys, values, false, true)));
         trials.put("range-serializable-1000", many(new RangeLoad(keys, values, true, true)));
-        trials.put("mixed-1000", many(new MixedLoad(keys, values, SHARE_OF_READS)));
         // A separate prefix, so that on a new server the compares of each key's first transaction succeed too.
         trials.put("txn-1000", many(new TxnLoad(new Keys("txn/", keySpace), values)));
         if (keySpace >= PAGE_KEYS) {
@@ -148,7 +130,6 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         trials.put("lease-grant-1000", many(new LeaseGrantLoad(TTL_SECONDS, false)));
         trials.put("lease-keepalive-1000", many(new KeepAliveLoad(TTL_SECONDS)));
         trials.put("put-100", some(new PutLoad(keys, values, false)));
-        trials.put("lock-100", some(new LockLoad()));
         if (Security.tls() != null) {
             trials.put(
                     "handshake-10",
@@ -168,80 +149,30 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
                 engine.runAll(name.equals(SHUFFLED_PAGES) ? fill.shuffled() : fill, fill.operations());
             }
             Load pages = new RangeLoad(keys, values, false, false, LARGE_PAGE_KEYS);
-            return trial(pages, LARGE_PAGE_CLIENTS, LARGE_PAGE_CLIENTS, 0).run(servers, usage, progress);
+            return trial(pages, LARGE_PAGE_CLIENTS, LARGE_PAGE_CLIENTS).run(servers, usage, progress);
         };
-    }
-
-    private static Result leaseStream(
-            List<InetSocketAddress> servers, Supplier<Optional<ProcessUsage>> usage, Progress progress)
-            throws IOException, InterruptedException {
-        try (Engine engine = Engine.open(servers, 1, 1, usage, progress)) {
-            return LeaseStream.run(engine);
-        }
-    }
-
-    /** Fills the key space, and measures the time until a new learner has it. */
-    private Result addMember(Cluster cluster, Progress progress) throws IOException, InterruptedException {
-        fill(cluster, progress);
-        // A cluster accepts a member only when all others have been connected for so long.
-        Comparison.pause(Duration.ofSeconds(5));
-        Path home = cluster.directory().resolve("learner");
-        try (Engine engine =
-                Engine.open(List.of(cluster.addresses().get(cluster.leader())), 1, 1, cluster::usage, progress)) {
-            Meter.Reading before = engine.meter(() -> 0).read();
-            try (Learner learner = new Learner(cluster, engine.links().all().get(0), home, Duration.ofMinutes(10))) {
-                Map<String, Long> errors = learner.caughtUp().join() ? Map.of() : Map.of("not caught up", 1L);
-                Meter.Reading after = engine.meter(() -> 1).read();
-                learner.leave();
-                Comparison.delete(home);
-                Histogram time = new Histogram(3);
-                time.recordValue(after.nanos() - before.nanos());
-                return Result.between(MEMBER_ADD, 1, before, after, errors, time);
-            }
-        }
     }
 
     private Trial some(Load load) {
-        return trial(load, SOME_CLIENTS, SOME_CONNECTIONS, 0);
+        return trial(load, SOME_CLIENTS, SOME_CONNECTIONS);
     }
 
     private Trial few(Load load) {
-        return trial(load, FEW_CLIENTS, FEW_CLIENTS, 0);
-    }
-
-    /** Runs a load while 100 other clients log in repeatedly. */
-    private static Trial duringLogins(Trial trial) {
-        return (servers, usage, progress) -> {
-            Logins logins = Logins.start(servers, SOME_CLIENTS);
-            try {
-                return trial.run(servers, usage, progress);
-            } finally {
-                logins.close();
-            }
-        };
+        return trial(load, FEW_CLIENTS, FEW_CLIENTS);
     }
 
     private Trial one(Load load) {
-        return trial(load, 1, 1, 0);
+        return trial(load, 1, 1);
     }
 
     private Trial many(Load load) {
-        return trial(load, MANY_CLIENTS, MANY_CONNECTIONS, 0);
+        return trial(load, MANY_CLIENTS, MANY_CONNECTIONS);
     }
 
-    /** Finds the throughput of a server, then sends requests at a fixed rate of half as many. */
-    private Trial atHalfRate(Load load) {
-        return (servers, usage, progress) -> {
-            double rate = many(load).run(servers, usage, progress).perSecond() / 2;
-            return trial(load, MANY_CLIENTS, MANY_CONNECTIONS, rate).run(servers, usage, progress);
-        };
-    }
-
-    /** With a rate of 0, each client sends its next request as soon as it has a response. */
-    private Trial trial(Load load, int clients, int connections, double ratePerSecond) {
+    private Trial trial(Load load, int clients, int connections) {
         return (servers, usage, progress) -> {
             try (Engine engine = Engine.open(servers, connections, 1, usage, progress)) {
-                return engine.run(load, new Plan(clients, warmup, duration, 0, ratePerSecond, 1));
+                return engine.run(load, new Plan(clients, warmup, duration, 0, 0, 1));
             }
         };
     }
@@ -252,14 +183,6 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
             return new WatchFanout("watched", WATCHERS, WATCH_STREAMS, valueBytes, 1)
                     .run(engine, new Plan(1, warmup, duration, 0, 0, 1));
         }
-    }
-
-    /** Sends puts at a fixed rate. */
-    Result putsAtRate(double ratePerSecond, Cluster cluster, Progress progress)
-            throws IOException, InterruptedException {
-        Load load = new PutLoad(new Keys("bench/", keySpace), new Values(valueBytes, 1), false);
-        return trial(load, MANY_CLIENTS, MANY_CONNECTIONS, ratePerSecond)
-                .run(cluster.addresses(), cluster::usage, progress);
     }
 
     /** Writes all keys of the key space. */

@@ -44,24 +44,6 @@ public final class Measurements {
         return titled;
     }
 
-    /**
-     * Returns the medians of the 99th percentiles for each second of a load on a cold server; NaN for a second without
-     * requests, empty if it was not measured.
-     */
-    public List<Double> latenciesBySecond(String load, String server) {
-        List<Double> latencies = new ArrayList<>();
-        for (int second = 1; ; second++) {
-            Map<String, List<Map<String, Double>>> servers = rows.get(Cold.row(load, second));
-            if (servers == null) {
-                return latencies;
-            }
-            List<Map<String, Double>> rounds = servers.getOrDefault(server, List.of());
-            if (!rounds.isEmpty()) {
-                latencies.add(Cold.P99.of(values(rounds, Cold.P99)).orElse(Double.NaN));
-            }
-        }
-    }
-
     /** Returns the medians of a server by row, for the rows that have this metric. */
     public Map<String, Double> medians(Metric metric, String server) {
         Map<String, Double> medians = new LinkedHashMap<>();

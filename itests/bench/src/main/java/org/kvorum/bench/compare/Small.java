@@ -9,13 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.bench.load.Engine;
-import org.kvorum.bench.load.FillLoad;
-import org.kvorum.bench.load.KeepAliveLoad;
 import org.kvorum.bench.load.Keys;
 import org.kvorum.bench.load.Load;
 import org.kvorum.bench.load.Plan;
 import org.kvorum.bench.load.PutLoad;
-import org.kvorum.bench.load.RangeLoad;
 import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Values;
 
@@ -23,7 +20,6 @@ import org.kvorum.bench.load.Values;
 public final class Small {
     static final Metric VALUE = new Metric("value", 2);
 
-    private static final Duration ROUND_TRIP = Duration.ofMillis(40);
     private static final Keys KEYS = new Keys("small/", 1_000);
     private static final Load PUTS = new PutLoad(KEYS, new Values(500, 1), false);
     private static final int SECTOR_BYTES = 512;
@@ -32,10 +28,6 @@ public final class Small {
     public enum Case {
         IDLE(3),
         WRITES(1),
-        SIZE(1),
-        WRITER(1),
-        OVERLAP(3),
-        BURST(3),
         RESTART(1);
 
         final int members;
@@ -61,10 +53,9 @@ public final class Small {
         List<String> flags =
                 switch (measured) {
                     case IDLE -> List.of("--auto-repair");
-                    case WRITES, WRITER -> List.of("--backend-batch-interval=2s");
+                    case WRITES -> List.of("--backend-batch-interval=2s");
                     default -> List.of();
                 };
-        PeerDelay.use(measured == Case.OVERLAP ? ROUND_TRIP : Duration.ZERO);
         try (Cluster cluster = plain.with(plain.kind().name().equals(ServerKind.KVORUM) ? flags : List.of())) {
             cluster.start();
             cluster.awaitReady();
@@ -72,10 +63,6 @@ public final class Small {
             switch (measured) {
                 case IDLE -> small.idle();
                 case WRITES -> small.writes();
-                case SIZE -> small.size();
-                case WRITER -> small.writer();
-                case OVERLAP -> small.overlap();
-                case BURST -> small.burst();
                 case RESTART -> small.restart();
             }
             cluster.kill();
@@ -114,43 +101,6 @@ public final class Small {
     private long processBytes() throws IOException {
         String io = Files.readString(Path.of("/proc/" + cluster.member(0).pid(), "io"));
         return Long.parseLong(io.replaceAll("(?s).*\nwrite_bytes: (\\d+).*", "$1"));
-    }
-
-    private void size() throws IOException, InterruptedException {
-        FillLoad fill = new FillLoad(new Keys("large/", 30_000), new Values(10_000, 1), 1);
-        send(fill, cluster.addresses(), 16, fill.operations(), 0);
-        // Until the next commit, the size is an estimate.
-        Comparison.pause(Duration.ofSeconds(3));
-        add("database for 30,000 values of 10 kB, MB", cluster.metric(0, "etcd_mvcc_db_total_size_in_bytes") / 1e6);
-    }
-
-    private void writer() throws IOException, InterruptedException {
-        send(PUTS, cluster.addresses(), 16, 200_000, 0);
-        send(PUTS, cluster.addresses(), 1, 20_000, 0);
-        add("one writer: p99, ms", send(PUTS, cluster.addresses(), 1, 20_000, 0).latencyMicros(99) / 1e3);
-    }
-
-    private void overlap() throws IOException, InterruptedException {
-        int leader = cluster.leader();
-        int follower = (leader + 1) % cluster.size();
-        Load reads = new RangeLoad(KEYS, new Values(500, 1), false, true);
-        overlap("reads at the leader", reads, leader);
-        overlap("reads at a follower", reads, follower);
-        overlap("renewals at a follower", new KeepAliveLoad(600), follower);
-    }
-
-    private void overlap(String what, Load load, int member) throws IOException, InterruptedException {
-        List<InetSocketAddress> server = List.of(cluster.member(member).address());
-        send(load, server, 100, 2_000, 400);
-        double nanos = 1e3 * send(load, server, 100, 1_000, 200).latencyMicros(50);
-        add("overlapping " + what + ": p50, round trips", nanos / ROUND_TRIP.toNanos());
-    }
-
-    private void burst() throws IOException, InterruptedException {
-        send(PUTS, cluster.addresses(), 100, 50_000, 0);
-        send(new PutLoad(KEYS, new Values(4_000, 1), false), cluster.addresses(), 100, 20_000, 0);
-        Result result = send(PUTS, cluster.addresses(), 500, 10_000, 1_000);
-        add("1,000 puts/s after a burst: p99, ms", result.latencyMicros(99) / 1e3);
     }
 
     private void restart() throws IOException, InterruptedException {

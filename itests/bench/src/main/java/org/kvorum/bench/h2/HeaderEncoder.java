@@ -67,9 +67,6 @@ final class HeaderEncoder {
         field(out, new Field("te", "trailers"));
         field(out, new Field("content-type", "application/grpc"));
         field(out, new Field("user-agent", "kvorum-bench"));
-        if (!Security.token().isEmpty()) {
-            field(out, new Field("token", Security.token()));
-        }
         byte[] block = out.toByteArray();
         if (table.size() == entriesBefore) {
             blocks.put(method, block);

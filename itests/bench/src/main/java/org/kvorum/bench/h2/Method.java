@@ -16,8 +16,6 @@ public record Method(String path) {
     public static final Method WATCH = new Method("/etcdserverpb.Watch/Watch");
     public static final Method LEASE_GRANT = new Method("/etcdserverpb.Lease/LeaseGrant");
     public static final Method LEASE_KEEP_ALIVE = new Method("/etcdserverpb.Lease/LeaseKeepAlive");
-    public static final Method LOCK = new Method("/v3lockpb.Lock/Lock");
-    public static final Method UNLOCK = new Method("/v3lockpb.Lock/Unlock");
     public static final Method MEMBER_ADD = new Method("/etcdserverpb.Cluster/MemberAdd");
     public static final Method MEMBER_REMOVE = new Method("/etcdserverpb.Cluster/MemberRemove");
     public static final Method SNAPSHOT = new Method("/etcdserverpb.Maintenance/Snapshot");

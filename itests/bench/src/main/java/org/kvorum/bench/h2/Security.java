@@ -13,7 +13,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How all connections of this program are protected, and for which user they are. It is set before the first
+ * How all connections of this program are protected. It is set before the first
  * connection. Certificates of servers are not verified. Uses BoringSSL if it is there, so that the load generator needs
  * little of the processor.
  */
@@ -21,7 +21,6 @@ public final class Security {
 
     private static volatile @Nullable SslContext tls;
     private static volatile boolean mutual;
-    private static volatile String token = "";
 
     private Security() {}
 
@@ -51,11 +50,6 @@ public final class Security {
                 .build();
     }
 
-    /** Sends this token with all requests of new connections; none if it is empty. */
-    public static void useToken(String next) {
-        token = next;
-    }
-
     public static @Nullable SslContext tls() {
         return tls;
     }
@@ -66,9 +60,5 @@ public final class Security {
 
     public static String peerScheme() {
         return mutual ? "https" : "http";
-    }
-
-    static String token() {
-        return token;
     }
 }

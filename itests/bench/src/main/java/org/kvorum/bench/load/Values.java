@@ -2,8 +2,6 @@
 package org.kvorum.bench.load;
 
 import io.netty.buffer.ByteBuf;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -27,11 +25,5 @@ public final class Values {
 
     void write(ByteBuf out, RandomGenerator random) {
         out.writeBytes(block, random.nextInt(block.length - size + 1), size);
-    }
-
-    /** Returns another value in base64, for the JSON gateway. */
-    String base64(RandomGenerator random) {
-        int start = random.nextInt(block.length - size + 1);
-        return Base64.getEncoder().encodeToString(Arrays.copyOfRange(block, start, start + size));
     }
 }
