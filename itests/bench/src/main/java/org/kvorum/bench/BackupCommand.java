@@ -26,8 +26,7 @@ final class BackupCommand extends CompareCommands.Base {
             names = "--key-space",
             paramLabel = "N",
             defaultValue = "1000000",
-            description =
-                    "Number of keys in the snapshot that is restored. Default: ${DEFAULT-VALUE}")
+            description = "Number of keys in the snapshot that is restored. Default: ${DEFAULT-VALUE}")
     private long keySpace;
 
     @Option(

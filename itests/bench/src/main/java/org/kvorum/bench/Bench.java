@@ -15,7 +15,8 @@ import picocli.CommandLine.HelpCommand;
             "Measures the throughput, latency and costs of a server with etcd's v3 API.",
             "",
             "The single loads (put, range, ...) need a running server. The comparisons (overview, compare,"
-                    + " cold-start, cold, failover, backup, kubernetes, large) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
+                    + " cold-start, cold, etcd-tool, everyday, failover, backup, kubernetes, large) start Kvorum, and"
+                    + " etcd if you have it, on free loopback ports with fresh"
                     + " data directories, one at a time, and stop them again.",
             ""
         },
@@ -49,6 +50,8 @@ import picocli.CommandLine.HelpCommand;
             LoadCommands.LeaseGrant.class,
             LoadCommands.KeepAlive.class,
             LoadCommands.Fill.class,
+            EtcdToolCommand.class,
+            EverydayCommand.class,
             CompareCommands.OverviewOfAll.class,
             CompareCommands.Compare.class,
             CompareCommands.ColdStart.class,

@@ -7,7 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bench.compare.Cold;
@@ -31,7 +34,7 @@ import picocli.CommandLine.Spec;
 final class CompareCommands {
 
     private static final String KVORUM = ServerKind.KVORUM;
-    private static final String ETCD = "etcd";
+    private static final String ETCD = ServerKind.ETCD;
     private static final int VALUE_BYTES = 256;
 
     private CompareCommands() {}
@@ -59,6 +62,12 @@ final class CompareCommands {
                 description = "Kvorum's start script. Default: ${DEFAULT-VALUE}")
         private Path kvorum = Path.of("");
 
+        @Option(
+                names = "--build",
+                paramLabel = "NAME=PROGRAM",
+                description = "Another build of Kvorum to measure; repeatable")
+        private Map<String, Path> builds = new LinkedHashMap<>();
+
         @Option(names = "--etcd", paramLabel = "PROGRAM", description = "etcd, to compare with. Default: no comparison")
         private @Nullable Path etcd;
 
@@ -79,7 +88,8 @@ final class CompareCommands {
         @Option(
                 names = "--members",
                 paramLabel = "N",
-                description = "Members of the cluster; connections are distributed over them. Default: 1; failover: 3")
+                description = "Members of the cluster; connections are distributed over them. Default: 1;"
+                        + " etcd-tool, everyday and failover: 3")
         private int members;
 
         @Option(names = "--tls", description = "Clients use TLS")
@@ -178,6 +188,9 @@ final class CompareCommands {
 
         List<ServerKind> servers() throws IOException {
             List<ServerKind> servers = new ArrayList<>(variants(kind(KVORUM, kvorum, kvorumArguments)));
+            for (var build : builds.entrySet()) {
+                servers.addAll(variants(kind(KVORUM + "-" + build.getKey(), build.getValue(), kvorumArguments)));
+            }
             if (etcd != null) {
                 servers.add(kind(ETCD, etcd, etcdArguments));
             }
@@ -188,7 +201,7 @@ final class CompareCommands {
             return new ServerKind(name, program(program), arguments(arguments)).with(argumentsOfAll());
         }
 
-        private static Path program(Path path) throws IOException {
+        static Path program(Path path) throws IOException {
             if (!Files.isExecutable(path)) {
                 throw new IOException(path + " is no program");
             }
@@ -243,13 +256,12 @@ final class CompareCommands {
                 names = "--loads",
                 split = ",",
                 paramLabel = "NAME",
-                description =
-                        "The loads, in this order: put-1, put-1000, range-1, range-1000, range-serializable-1000,"
-+ " txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100,"
-+ " and with --tls handshake-10; any of them with -leader or -follower."
-+ " Default: all of these, and with several members those that are useful for a cluster."
-+ " Only on request: pages-4k, in which two clients read pages of 500 out of 50,000"
-+ " values of 4 kB; pages-4k-shuffled, the same with keys not written in key order")
+                description = "The loads, in this order: put-1, put-1000, range-1, range-1000, range-serializable-1000,"
+                        + " txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100,"
+                        + " and with --tls handshake-10; any of them with -leader or -follower."
+                        + " Default: all of these, and with several members those that are useful for a cluster."
+                        + " Only on request: pages-4k, in which two clients read pages of 500 out of 50,000"
+                        + " values of 4 kB; pages-4k-shuffled, the same with keys not written in key order")
         private List<String> names = List.of();
 
         @Option(
@@ -437,8 +449,7 @@ final class CompareCommands {
         }
 
         private static Overview overview(List<String> cold, String... warm) {
-            return new Overview(
-                    new Cold(cold, RATE, MEASURED, VALUE_BYTES), List.of(warm));
+            return new Overview(new Cold(cold, RATE, MEASURED, VALUE_BYTES), List.of(warm));
         }
 
         @Override
@@ -488,6 +499,20 @@ final class CompareCommands {
                                 + " in each direction), link (to one follower), none (only full load)."
                                 + " Default: all")
         private List<Fault> faults = List.of();
+
+        @Option(
+                names = "--pauses",
+                paramLabel = "N",
+                defaultValue = "1",
+                description = "How often the fault pause is measured in each cluster. Default: ${DEFAULT-VALUE}")
+        private int pauses;
+
+        @Option(
+                names = "--load",
+                paramLabel = "N",
+                description = "Background puts per second during all faults; 0 for the full load."
+                        + " Default: the full load, only for kill_loaded and none")
+        private @Nullable Integer loadRate;
 
         @Option(
                 names = "--duration",
@@ -580,7 +605,9 @@ final class CompareCommands {
                     settle,
                     duration,
                     noFaultDuration,
-                    valueSize));
+                    valueSize,
+                    pauses,
+                    loadRate == null ? OptionalInt.empty() : OptionalInt.of(loadRate)));
             if (plot != null && !results.impacts().isEmpty()) {
                 Plots.faults(results.impacts(), List.of(KVORUM, ETCD), timeout, plot);
             }

@@ -132,8 +132,7 @@ final class KubernetesCommand extends PodCommand {
                 largest || nodes.isEmpty() ? Search.of(firstNodes, maxNodes) : null,
                 new Timing(speedup, STEP_WARMUP, step, STEP_TIMEOUT));
         if (endpoints.isEmpty()) {
-            Measurements measurements = comparison.kubernetes(kubernetes);
-            return measurements;
+            return comparison.kubernetes(kubernetes);
         }
         List<InetSocketAddress> members =
                 endpoints.stream().map(RunOptions::address).toList();

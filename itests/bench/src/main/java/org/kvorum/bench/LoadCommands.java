@@ -7,7 +7,6 @@ import java.util.concurrent.Callable;
 import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.FillLoad;
 import org.kvorum.bench.load.KeepAliveLoad;
-import org.kvorum.bench.load.Keys;
 import org.kvorum.bench.load.LeaseGrantLoad;
 import org.kvorum.bench.load.PutLoad;
 import org.kvorum.bench.load.RangeLoad;

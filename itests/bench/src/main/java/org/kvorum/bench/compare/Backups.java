@@ -33,8 +33,7 @@ public record Backups(long logEntries) {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     Measurements measurements() {
-        return new Measurements(
-                "what", List.of(TOOL, SERVES));
+        return new Measurements("what", List.of(TOOL, SERVES));
     }
 
     /** Fills the member, saves its data, deletes them, and measures the way back. */
@@ -43,7 +42,7 @@ public record Backups(long logEntries) {
         cluster.start();
         cluster.awaitReady();
         narrator.finished("fill", loads.fill(cluster, narrator));
-        boolean kvorum = cluster.kind().name().equals(ServerKind.KVORUM);
+        boolean kvorum = cluster.kind().name().startsWith(ServerKind.KVORUM);
         List<String> fromBackup = kvorum ? backUp(cluster, narrator) : List.of();
         if (kvorum) {
             cluster.start();

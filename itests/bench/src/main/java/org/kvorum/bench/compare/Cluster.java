@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -99,14 +98,14 @@ public final class Cluster implements AutoCloseable {
     }
 
     private ServerProcess process(Seat seat) throws IOException {
-        return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), Map.of(), complaints);
+        return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), complaints);
     }
 
     /** Starts a further member that was added, and returns at once. The caller stops it. */
     ServerProcess join(Seat seat, Path home) throws IOException {
         List<Seat> all = Stream.concat(seats.stream(), Stream.of(seat)).toList();
         return ServerProcess.start(
-                kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, Map.of(), complaints);
+                kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, complaints);
     }
 
     /** Returns the value of a member's metric that has no labels. Does not work with TLS. */
@@ -133,6 +132,10 @@ public final class Cluster implements AutoCloseable {
 
     List<InetSocketAddress> addresses() {
         return members.stream().map(ServerProcess::address).toList();
+    }
+
+    List<ServerProcess> members() {
+        return List.copyOf(members);
     }
 
     ServerProcess member(int index) {
@@ -193,6 +196,21 @@ public final class Cluster implements AutoCloseable {
         return usages.size() < members.size()
                 ? Optional.empty()
                 : usages.stream().reduce(ProcessUsage::plus);
+    }
+
+    /** Returns the CPU time of all members; throws if one of them is not running. */
+    long cpuMicros() throws IOException {
+        return cpuMicros(members);
+    }
+
+    static long cpuMicros(List<ServerProcess> members) throws IOException {
+        long micros = 0;
+        for (ServerProcess member : members) {
+            micros += member.usage()
+                    .orElseThrow(() -> new IOException(member.title() + " has exited:\n" + member.logTail()))
+                    .cpuMicros();
+        }
+        return micros;
     }
 
     /** Returns the resources used by each running member. */

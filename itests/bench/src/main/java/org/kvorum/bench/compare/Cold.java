@@ -18,27 +18,22 @@ import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Values;
 
 /**
- * Measures how fast a server is immediately after its start: a fixed rate of
- * requests begins with the first response. The data is there already, because a server that has just written it would
- * not be cold.
+ * Measures how fast a server is immediately after its start: a fixed rate of requests begins with the first response.
+ * The data is there already, because a server that has just written it would not be cold.
  *
  * @param loads the names of the loads to run, some of {@link #LOADS}
  * @param ratePerSecond requests a second; 0 for as many as 1,000 clients can make
  * @param duration of the load after each start
  * @param valueBytes size of each value
  */
-public record Cold(
-        List<String> loads,
-        int ratePerSecond,
-        Duration duration,
-        int valueBytes) {
+public record Cold(List<String> loads, int ratePerSecond, Duration duration, int valueBytes) {
     /** The names of all loads. */
     public static final List<String> LOADS = List.of("put", "range");
 
     static final Metric THROUGHPUT = new Metric("ops/s", 0);
     static final Metric P50 = new Metric("p50 ms", 1);
     static final Metric P99 = new Metric("p99 ms", 1);
-    private static final Metric LONGEST = new Metric("longest ms", 0);
+    static final Metric LONGEST = new Metric("longest ms", 0);
     private static final Metric CPU = new Metric("CPU µs/op", 0);
 
     private static final int CONNECTIONS = 10;
@@ -76,11 +71,10 @@ public record Cold(
         }
     }
 
-    private Result run(Load load, Cluster cluster, Narrator narrator)
-            throws IOException, InterruptedException {
+    private Result run(Load load, Cluster cluster, Narrator narrator) throws IOException, InterruptedException {
         boolean full = ratePerSecond == 0;
-        try (Engine engine =
-                Engine.open(cluster.addresses(), full ? FULL_LOAD_CONNECTIONS : CONNECTIONS, 1, cluster::usage, narrator)) {
+        try (Engine engine = Engine.open(
+                cluster.addresses(), full ? FULL_LOAD_CONNECTIONS : CONNECTIONS, 1, cluster::usage, narrator)) {
             // As many clients as requests a second, so that a server may stop for a second.
             int clients = full ? FULL_LOAD_CLIENTS : ratePerSecond;
             Result result = engine.run(load, new Plan(clients, Duration.ZERO, duration, 0, ratePerSecond, 1));
@@ -110,7 +104,7 @@ public record Cold(
         return first;
     }
 
-    private static Map<Metric, Double> values(Histogram latencies) {
+    static Map<Metric, Double> values(Histogram latencies) {
         Map<Metric, Double> values = new LinkedHashMap<>();
         if (latencies.getTotalCount() == 0) {
             return values;

@@ -61,9 +61,7 @@ public final class Comparison {
         this.narrator = narrator;
     }
 
-    /**
-     * In each round, starts each server with an empty data directory and runs the named loads in order.
-     */
+    /** In each round, starts each server with an empty data directory and runs the named loads in order. */
     public Measurements loads(List<String> names) throws IOException, InterruptedException {
         List<Metric> metrics = new ArrayList<>(List.of(THROUGHPUT, P50, P99, P999, CPU, CLIENT_CPU, STORE, RSS));
         metrics.addAll(RSS_OF_EACH.subList(0, members == 1 ? 0 : Math.min(members, RSS_OF_EACH.size())));
@@ -162,6 +160,24 @@ public final class Comparison {
         return values;
     }
 
+    /** Runs etcd's tool on each server. Each round uses a new cluster. */
+    public Measurements etcdTool(EtcdTool tool) throws IOException, InterruptedException {
+        Measurements measurements = tool.measurements();
+        eachTurn(cluster -> tool.run(cluster, measurements, narrator));
+        return measurements;
+    }
+
+    /** Puts the everyday load on each server. Each round uses a new cluster. */
+    public Measurements everyday(Everyday everyday) throws IOException, InterruptedException {
+        narrator.note("warming up the load generator");
+        for (ServerKind kind : rounds.servers()) {
+            with(1, loads).withNewCluster(kind, cluster -> Everyday.warmUpGenerator(cluster, narrator));
+        }
+        Measurements measurements = everyday.measurements();
+        eachTurn(cluster -> everyday.run(cluster, measurements, narrator));
+        return measurements;
+    }
+
     /** Causes each fault in a new cluster of each server, in each round. */
     public Failover.Results failover(Failover failover) throws IOException, InterruptedException {
         Failover.Results results = failover.results();
@@ -171,7 +187,7 @@ public final class Comparison {
                     narrator.turn(kind, round);
                     List<Seat> seats = network.place(Seat.free(members, Ticks.nanos()));
                     try (var cluster =
-                            new Cluster(Failover.prepared(kind, fault), seats, home(kind), narrator::complain)) {
+                            new Cluster(failover.prepared(kind, fault), seats, home(kind), narrator::complain)) {
                         failover.run(cluster, fault, network, results, narrator);
                         cluster.kill();
                     }
@@ -204,8 +220,7 @@ public final class Comparison {
     }
 
     private void warmUpGenerator(Cold cold) throws IOException, InterruptedException {
-        Cold shorter = new Cold(
-                cold.loads(), cold.ratePerSecond(), GENERATOR_WARMUP, cold.valueBytes());
+        Cold shorter = new Cold(cold.loads(), cold.ratePerSecond(), GENERATOR_WARMUP, cold.valueBytes());
         for (ServerKind kind : rounds.servers()) {
             narrator.note("warming up the load generator with " + kind.name());
             cold(shorter, kind, cold.measurements());

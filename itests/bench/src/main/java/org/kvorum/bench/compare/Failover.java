@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.kvorum.bench.load.Engine;
@@ -33,6 +34,8 @@ import org.kvorum.bench.load.Values;
  * @param duration how long a fault is measured; it lasts until all puts of that time have ended
  * @param noFaultDuration the same for {@link Fault#NONE}
  * @param valueBytes size of each value
+ * @param pauses how often {@link Fault#PAUSE} is measured in each cluster
+ * @param loadRate puts per second of a background load during all faults; 0 for the full load
  */
 public record Failover(
         List<Fault> faults,
@@ -41,7 +44,9 @@ public record Failover(
         Duration settle,
         Duration duration,
         Duration noFaultDuration,
-        int valueBytes) {
+        int valueBytes,
+        int pauses,
+        OptionalInt loadRate) {
 
     private static final Metric PAUSE = new Metric("longest pause ms", 0);
     private static final Metric FAILED = new Metric("failed puts", 0);
@@ -77,8 +82,11 @@ public record Failover(
                 "fault",
                 List.of(
                         PAUSE,
+                        PAUSE.least("least"),
+                        PAUSE.most("most"),
                         FAILED.most(FAILED.title()),
-                        FAILED_PERCENT.most(FAILED_PERCENT.title()),
+                        FAILED_PERCENT,
+                        FAILED_PERCENT.most("most %"),
                         NORMAL,
                         CHANGES.most(CHANGES.title()),
                         LOAD,
@@ -89,8 +97,8 @@ public record Failover(
                 """
                 At the members without the fault; for the cut link, at all members. Each gets a put of %,d bytes
                 every %d ms, with a timeout of %,d ms. Normal: from then on no put fails, and each member's p75
-                latency in any second is at most %d ms; about %d s means never. Full load: also %,d clients that
-                put %d bytes, without a timeout. Failures and leader changes are those of the worst round.""",
+                latency in any second is at most %d ms; about %d s means never. The load: also %,d clients that
+                put %d bytes, without a timeout. Counts of failures and leader changes are of the worst round.""",
                 valueBytes,
                 interval.toMillis(),
                 timeout.toMillis(),
@@ -114,15 +122,26 @@ public record Failover(
     }
 
     /** Returns the server with the arguments that it needs for a fault. */
-    static ServerKind prepared(ServerKind kind, Fault fault) {
-        return fault.isUnderFullLoad() ? kind.with(COMPACTION) : kind;
+    ServerKind prepared(ServerKind kind, Fault fault) {
+        return hasLoad(fault) ? kind.with(COMPACTION) : kind;
+    }
+
+    private boolean hasLoad(Fault fault) {
+        return fault.isUnderFullLoad() || loadRate.isPresent();
     }
 
     /** Starts the cluster and measures one fault. The caller kills the members. */
     void run(Cluster cluster, Fault fault, Network network, Results results, Narrator narrator)
             throws IOException, InterruptedException {
         cluster.start();
-        cluster.awaitReady();
+        for (int i = 0; i < (fault == Fault.PAUSE ? pauses : 1); i++) {
+            cluster.awaitReady();
+            runOnce(cluster, fault, network, results, narrator);
+        }
+    }
+
+    private void runOnce(Cluster cluster, Fault fault, Network network, Results results, Narrator narrator)
+            throws IOException, InterruptedException {
         Map<Metric, Double> values = new LinkedHashMap<>();
         List<Trickle> trickles = cluster.addresses().stream()
                 .map(address -> Trickle.start(
@@ -156,7 +175,7 @@ public record Failover(
         int leader = cluster.leader();
         List<Integer> healthy = fault.healthy(cluster.size(), leader);
         List<Double> changesBefore = leaderChanges(cluster, healthy);
-        FutureTask<Result> load = fault.isUnderFullLoad() ? startLoad(cluster, healthy, time, narrator) : null;
+        FutureTask<Result> load = hasLoad(fault) ? startLoad(cluster, healthy, time, narrator) : null;
         Comparison.pause(settle);
         if (fault != Fault.NONE && cluster.leader() != leader) {
             narrator.complain(fault.title() + ": not valid, because the leader changed before the fault");
@@ -208,7 +227,7 @@ public record Failover(
         var puts = new PutLoad(new Keys("bench/", KEY_SPACE), new Values(LOAD_VALUE_BYTES, 1), false);
         FutureTask<Result> load = new FutureTask<>(() -> {
             try (Engine engine = Engine.open(addresses, LOAD_CONNECTIONS, 1, Optional::empty, narrator)) {
-                return engine.run(puts, new Plan(LOAD_CLIENTS, settle, time, 0, 0, 1));
+                return engine.run(puts, new Plan(LOAD_CLIENTS, settle, time, 0, loadRate.orElse(0), 1));
             }
         });
         new Thread(load, "full load").start();

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 /** What happens to the leader of a cluster. */
 public enum Fault {
     KILL("leader killed"),
-    KILL_LOADED("leader killed, full load"),
+    KILL_LOADED("leader killed, under load"),
     TERM("leader stopped with SIGTERM"),
     PAUSE("leader paused"),
     ISOLATE("leader isolated"),
@@ -17,13 +17,13 @@ public enum Fault {
     MTU("leader's links drop packets above 1,400 bytes"),
     LOSS("leader's links lose 20 % of packets"),
     LINK("link between leader and one follower cut"),
-    NONE("no fault, full load");
+    NONE("no fault, under load");
 
     private final String title;
 
     /** A fault that has begun. */
     interface Active {
-        /** Removes what would outlast the members' processes. */
+        /** Ends the fault. A member that has exited stays down. */
         void close() throws IOException, InterruptedException;
     }
 
@@ -72,7 +72,7 @@ public enum Fault {
             }
             case PAUSE -> {
                 Programs.run("kill -STOP " + process.pid());
-                yield nothing;
+                yield () -> Programs.run("kill -CONT " + process.pid());
             }
             case DISK -> stall(process.pid());
             case ISOLATE -> network.drop(Network.Packets.ALL, leader, peers);

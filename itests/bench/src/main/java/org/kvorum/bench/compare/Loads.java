@@ -67,8 +67,8 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
     private static final String SHUFFLED_PAGES = LARGE_PAGES + "-shuffled";
 
     /** The default loads for a cluster of several members. */
-    private static final List<String> OF_SEVERAL = List.of(
-            "put-1000", "put-1000" + LEADER_ONLY, "range-1000", "range-serializable-1000", "put-1");
+    private static final List<String> OF_SEVERAL =
+            List.of("put-1000", "put-1000" + LEADER_ONLY, "range-1000", "range-serializable-1000", "put-1");
 
     /** Runs a load against the servers at these addresses. */
     @FunctionalInterface

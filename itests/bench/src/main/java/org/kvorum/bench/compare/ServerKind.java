@@ -20,6 +20,9 @@ public record ServerKind(String name, Path program, List<String> extraArguments,
     /** The name of Kvorum. */
     public static final String KVORUM = "Kvorum";
 
+    /** The name of etcd. */
+    public static final String ETCD = "etcd";
+
     /** The flag for the quota. */
     public static final String QUOTA = "--quota-backend-bytes";
 

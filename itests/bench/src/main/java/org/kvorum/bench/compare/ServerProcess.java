@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -45,16 +44,10 @@ final class ServerProcess implements AutoCloseable {
      *
      * @param seats the seats of all members, including this one
      * @param directory the directory for its data and its log; may exist already
-     * @param variables are added to the environment
      * @param complaints receives problems with stopping the member
      */
     static ServerProcess start(
-            ServerKind kind,
-            Seat seat,
-            List<Seat> seats,
-            Path directory,
-            Map<String, String> variables,
-            Consumer<String> complaints)
+            ServerKind kind, Seat seat, List<Seat> seats, Path directory, Consumer<String> complaints)
             throws IOException {
         Files.createDirectories(directory);
         Path log = directory.resolve("server.log");
@@ -63,7 +56,6 @@ final class ServerProcess implements AutoCloseable {
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(kind.variables());
-        builder.environment().putAll(variables);
         InetSocketAddress address = seat.clientAddress();
         String title = seats.size() == 1 ? kind.name() : kind.name() + " " + seat.name();
         return new ServerProcess(title, builder.start(), address, log, complaints);

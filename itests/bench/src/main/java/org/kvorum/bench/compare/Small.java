@@ -56,7 +56,7 @@ public final class Small {
                     case WRITES -> List.of("--backend-batch-interval=2s");
                     default -> List.of();
                 };
-        try (Cluster cluster = plain.with(plain.kind().name().equals(ServerKind.KVORUM) ? flags : List.of())) {
+        try (Cluster cluster = plain.with(plain.kind().name().startsWith(ServerKind.KVORUM) ? flags : List.of())) {
             cluster.start();
             cluster.awaitReady();
             Small small = new Small(cluster, table, narrator);

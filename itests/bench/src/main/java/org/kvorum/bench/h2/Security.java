@@ -13,9 +13,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How all connections of this program are protected. It is set before the first
- * connection. Certificates of servers are not verified. Uses BoringSSL if it is there, so that the load generator needs
- * little of the processor.
+ * How all connections of this program are protected. It is set before the first connection. Certificates of servers are
+ * not verified. Uses BoringSSL if it is there, so that the load generator needs little of the processor.
  */
 public final class Security {
 

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +57,6 @@ class ServerProcessTest {
     private ServerProcess start(String script) throws IOException {
         ServerKind kind = Scripts.kind(directory, script);
         Seat seat = new Seat("m1", 1, 2);
-        return ServerProcess.start(kind, seat, List.of(seat), directory.resolve("home"), Map.of(), complaints::add);
+        return ServerProcess.start(kind, seat, List.of(seat), directory.resolve("home"), complaints::add);
     }
 }

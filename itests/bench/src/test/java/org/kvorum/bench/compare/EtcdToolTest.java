@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class EtcdToolTest {
+    private static final String REPORT = "  Requests/sec:\t12.5\n  99% in 2.5e-01 secs.\n  99.9% in 3 secs.\n";
+
+    @Test
+    void readsThroughputAndP99() throws IOException {
+        assertThat(EtcdTool.parse(REPORT)).isEqualTo(Map.of(Cold.THROUGHPUT, 12.5, Cold.P99, 250.0));
+    }
+
+    @Test
+    void failedRequestsFailTheRun() {
+        assertThatIOException()
+                .isThrownBy(() -> EtcdTool.parse(REPORT + "Error distribution:\n  [1]\tno leader\n"))
+                .withMessageContaining("no leader");
+    }
+}
