@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberInfo;
@@ -51,7 +52,7 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
         var cluster = new Json().put("members", membersNode());
         if (!removed.isEmpty()) {
             var gone = new Json();
-            for (long id : removed) {
+            for (long id : new TreeSet<>(removed)) {
                 var hex = MemberIds.hex(id);
                 gone.put(hex, leaf("/0/removed_members/" + hex, ""));
             }
