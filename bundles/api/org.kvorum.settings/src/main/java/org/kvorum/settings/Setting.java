@@ -420,7 +420,7 @@ public final class Setting<T> {
             FEATURES,
             "watch-progress-notify-interval",
             Duration.ZERO,
-            "How often idle watches get progress notifications; 0 for 10m.");
+            "How often requested progress notifications are sent; 0 for 10m.");
     public static final Setting<Duration> DOWNGRADE_CHECK_TIME =
             duration(FEATURES, "downgrade-check-time", ofSeconds(5), "How often to check for downgrade completion.");
     public static final Setting<Duration> WARNING_APPLY_DURATION = duration(

@@ -11,7 +11,7 @@ public final class GlobalFlags {
             .or('w');
     private static final Flag HEX = Flag.flag("hex", "print keys, values and IDs in hexadecimal");
     private static final Flag COMMAND_TIMEOUT =
-            Flag.of("command-timeout", Kind.DURATION, "5s", "how long to wait for a response");
+            Flag.of("command-timeout", Kind.DURATION, "5s", "deadline of a request; not for streams");
 
     private GlobalFlags() {}
 
