@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ConnectivityState;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
@@ -44,15 +46,7 @@ final class MemberStatesTest {
             assertThat(fixture.channel.getState(false)).isEqualTo(ConnectivityState.CONNECTING);
             assertThat(get(fixture, "/livez").statusCode()).isEqualTo(200);
             // The gateway needs no handshake, so its calls wait in the member.
-            try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
-                socket.getOutputStream()
-                        .write(
-                                "POST /v3/kv/put HTTP/1.0\r\nGrpc-Timeout: 200m\r\nContent-Length: 14\r\n\r\n{\"key\":\"YQ==\"}"
-                                        .getBytes(StandardCharsets.UTF_8));
-                assertThat(socket.getInputStream())
-                        .asString(StandardCharsets.UTF_8)
-                        .startsWith("HTTP/1.0 504");
-            }
+            putUntilTimeout(fixture, 200);
             assertThat(patient).isNotDone();
             assertThat(fixture.edge.ready()).isNotDone();
 
@@ -61,6 +55,28 @@ final class MemberStatesTest {
             patient.get();
             fixture.edge.ready().get();
             assertThat(status(fixture).getHeader().getRevision()).isEqualTo(2);
+        }
+    }
+
+    /** The member joins as soon as the client has the error. */
+    @RepeatedTest(50)
+    void aWaitingCallDoesNotStartAfterItsTimeout() throws Exception {
+        var joined = member.joinLater();
+        try (var fixture = new EdgeFixture(member, Map.of())) {
+            putUntilTimeout(fixture, 5);
+            joined.complete(null);
+            fixture.edge.ready().get();
+            assertThat(status(fixture).getHeader().getRevision()).isEqualTo(1);
+        }
+    }
+
+    private static void putUntilTimeout(EdgeFixture fixture, int millis) throws IOException {
+        var request = "POST /v3/kv/put HTTP/1.0\r\nGrpc-Timeout: " + millis + "m\r\nContent-Length: 14\r\n\r\n"
+                + "{\"key\":\"YQ==\"}";
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8))
+                    .isEqualTo("HTTP/1.0 504");
         }
     }
 

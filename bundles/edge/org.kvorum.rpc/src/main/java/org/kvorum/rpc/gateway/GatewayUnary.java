@@ -50,7 +50,8 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
         startDeadline(error -> {
             // The member may still work on the request.
             abandon();
-            respond(error);
+            // A request that waits for the member to join must not start after its client has seen the error.
+            respond(error, this::cancel);
         });
     }
 
@@ -179,12 +180,14 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
     public void fail(RpcException error) {
         logDefect(error);
         release();
-        respond(error);
+        respond(error, () -> {});
     }
 
-    private void respond(RpcException error) {
+    /** If this is the call's first outcome, runs the action, which cannot change it, and then sends the error. */
+    private void respond(RpcException error, Runnable beforeSending) {
         counted().end();
         if (answered.compareAndSet(false, true)) {
+            beforeSending.run();
             stopDeadline();
             mounted.metrics().sent(0);
             countOutcome(error.code());
