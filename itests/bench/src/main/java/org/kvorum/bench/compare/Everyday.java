@@ -111,9 +111,7 @@ public record Everyday(List<Phase> phases, int writes, int etcdWrites, Duration 
                 cpu.add(cluster.cpuMicros());
             }
             Result result = Exchange.await(running, Duration.ofMinutes(1), name);
-            if (failures(result) > 0) {
-                narrator.complain(name + ": " + result.errors() + ", " + result.notes());
-            }
+            reportFailures(name, result, narrator);
             return new Recording(result, cpu);
         }
     }
@@ -139,6 +137,7 @@ public record Everyday(List<Phase> phases, int writes, int etcdWrites, Duration 
                     narrator.complain(row + " took longer than --restart-interval");
                 }
                 Result result = Exchange.await(running, restartInterval.plusMinutes(1), row);
+                reportFailures(row, result, narrator);
                 double cpu = (Cluster.cpuMicros(others) - before) / 1e3 / result.seconds();
                 Map<Metric, Double> values = Cold.values(result.latencies());
                 values.put(CPU, cpu);
@@ -151,6 +150,12 @@ public record Everyday(List<Phase> phases, int writes, int etcdWrites, Duration 
         }
         total.putAll(Cold.values(latencies));
         rows.accept("rolling restart", total);
+    }
+
+    private static void reportFailures(String name, Result result, Narrator narrator) {
+        if (failures(result) > 0) {
+            narrator.complain(name + ": " + result.errors() + ", " + result.notes());
+        }
     }
 
     private static long failures(Result result) {

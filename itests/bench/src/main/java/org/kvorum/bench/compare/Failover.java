@@ -178,7 +178,8 @@ public record Failover(
         FutureTask<Result> load = hasLoad(fault) ? startLoad(cluster, healthy, time, narrator) : null;
         Comparison.pause(settle);
         if (fault != Fault.NONE && cluster.leader() != leader) {
-            narrator.complain(fault.title() + ": not valid, because the leader changed before the fault");
+            throw new IOException(fault.title() + ": the leader changed before the fault; use a longer"
+                    + " --election-timeout, less --load, or a quiet machine");
         }
         long begin = Ticks.nanos();
         long end = begin + time.toNanos();
