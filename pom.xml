@@ -108,9 +108,9 @@
     <!-- Most test runs last for seconds, in which the second compiler costs more than it saves. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The options in distro/lib/jvm for the compilers and the collector; ScriptTest compares them. -->
-    <test.launcher>-XX:+UseG1GC -Xms32m -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=1
+    <test.launcher>-XX:+UseG1GC -XX:InitialHeapSize=32m -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=1
       -XX:MinHeapFreeRatio=25 -XX:MaxHeapFreeRatio=40 -XX:G1PeriodicGCInterval=60000 -XX:-G1UseAdaptiveIHOP
-      -XX:InitiatingHeapOccupancyPercent=70 -XX:SurvivorRatio=1 -XX:MaxTenuringThreshold=3 -XX:FreqInlineSize=50
+      -XX:InitiatingHeapOccupancyPercent=70 -XX:SurvivorRatio=1 -XX:MaxTenuringThreshold=3 -XX:MaxInlineLevel=9
       -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
       -XX:Tier4BackEdgeThreshold=400000 -XX:+UnlockExperimentalVMOptions -XX:+UnlockDiagnosticVMOptions
       -XX:G1ExpandByPercentOfAvailable=0 -XX:ArchiveRelocationMode=0 -XX:C1InlineStackLimit=10</test.launcher>

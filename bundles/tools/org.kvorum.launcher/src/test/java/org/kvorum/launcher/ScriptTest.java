@@ -111,7 +111,7 @@ class ScriptTest {
     @Test
     void testsOfOptimizedCodeUseTheOptionsOfTheScript() throws Exception {
         var top = Path.of("../../..");
-        var option = Pattern.compile("-X(X:|ms)[\\w+=-]+");
+        var option = Pattern.compile("-XX:[\\w+=-]+");
         var inPom =
                 Files.readString(top.resolve("pom.xml")).replaceAll("(?s)^.*<test.launcher>|</test.launcher>.*", "");
         var inScript = Files.readString(PARTS.resolve("jvm/kvorum.options")).replaceAll("(?s)^.*Short pauses", "")
