@@ -207,6 +207,10 @@ final class TlsTest {
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessage("cannot listen on https://127.0.0.1:0: TLS requires a certificate: set --cert-file and"
                         + " --key-file, or --auto-tls");
+        assertThatThrownBy(
+                        () -> new EdgeFixture(new FakeMember(), Map.of("listen-metrics-urls", "https://127.0.0.1:0")))
+                .hasMessageEndingWith(
+                        "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
         assertThatThrownBy(() -> serve(Map.of("cert-file", "absent.pem")))
                 .hasMessage("cannot listen on https://127.0.0.1:0: open absent.pem: no such file or directory");
     }

@@ -209,8 +209,9 @@ final class Validation {
         }
         if (given.containsKey(Setting.V2_DEPRECATION.flag())) {
             notices.add(Notice.warn(
-                    "--v2-deprecation is deprecated: only write-only and write-only-skip-check have an effect",
-                    Map.of()));
+                    "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced,"
+                            + " ignoring user input.",
+                    Map.of("hint", "write-only-skip-check still has an effect")));
         }
         var gone = Setting.all().stream()
                 .filter(setting -> setting.group() == Setting.Group.REMOVED && given.containsKey(setting.flag()))

@@ -83,6 +83,13 @@ public final class HttpServer implements AutoCloseable {
             return null;
         }
         try {
+            if (!security.hasCertificate()
+                    && bindings.stream()
+                            .filter(binding -> binding.origin() == Origin.CLIENT)
+                            .noneMatch(binding -> binding.urls().stream().anyMatch(MemberUrl::secure))) {
+                throw new IOException(
+                        "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
+            }
             var tls = security.open(secure, clock);
             metrics.gauge(
                     "kvorum_tls_certificate_expiry_seconds",

@@ -36,13 +36,18 @@ public record ServerSecurity(
     /** The preferred protocol comes first. Proxies offer both, and can forward gRPC only over HTTP/2. */
     private static final List<String> APPLICATION_PROTOCOLS = List.of("h2", "http/1.1");
 
+    /** Returns whether a certificate is configured, or may be created. */
+    boolean hasCertificate() {
+        return !files.isAnonymous() || selfSignedYears != 0;
+    }
+
     /**
      * Reads the files, or creates a certificate for the hosts of the URLs.
      *
      * @throws IOException if a file is missing or not valid
      */
     ServerTls open(List<MemberUrl> urls, InstantSource clock) throws IOException {
-        if (files.isAnonymous() && selfSignedYears == 0) {
+        if (!hasCertificate()) {
             throw new IOException("TLS requires a certificate: set --cert-file and --key-file, or --auto-tls");
         }
         var own = files.isAnonymous()

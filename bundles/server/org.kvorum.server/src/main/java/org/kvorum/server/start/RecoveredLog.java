@@ -72,7 +72,8 @@ final class RecoveredLog {
         if (last() < applied) {
             throw new StartException(
                     Corruption.Part.LOG,
-                    store + " has applied log index " + applied + " but " + name() + " ends at " + last(),
+                    "adjusted commit index is ahead of the last WAL entry: " + store + " has applied log index "
+                            + applied + " but " + name() + " ends at " + last(),
                     "restore the missing segments, or " + REMEDY);
         }
         if (start.index() <= applied) {

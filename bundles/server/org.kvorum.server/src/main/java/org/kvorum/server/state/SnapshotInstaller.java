@@ -78,6 +78,7 @@ public final class SnapshotInstaller {
             throws IOException {
         failPoints.reach(FailPoint.APPLY_BEFORE_OPEN_SNAPSHOT);
         var store = load(snapshot);
+        LOG.info("applySnapshot: opened snapshot backend");
         failPoints.reach(FailPoint.APPLY_AFTER_OPEN_SNAPSHOT);
         var successor = state.backend().prepare(store);
         KvStore.Successor index;

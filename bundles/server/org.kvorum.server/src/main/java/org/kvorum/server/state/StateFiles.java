@@ -17,6 +17,8 @@ import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files that keep the state of a member across restarts: the stores of an engine, databases from leaders, and
@@ -25,6 +27,8 @@ import org.kvorum.spi.storage.Store;
  * <p>During an engine switch, a snapshot saves what both engines need, so that the member can restart with either.
  */
 public final class StateFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(StateFiles.class);
+
     private final Disk disk;
     private final Function<StorageEngine, EngineStores> storesOf;
     private final ReceivedDatabases received;
@@ -156,6 +160,7 @@ public final class StateFiles {
     }
 
     private Found load(WalSnapshot snapshot) throws IOException {
+        LOG.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("Recovering from snapshot backend");
         var loaded = received.load(new ConsistentIndex(snapshot.index(), snapshot.term()));
         return new Found(loaded.store(), loaded.name(), snapshot.index());
     }
