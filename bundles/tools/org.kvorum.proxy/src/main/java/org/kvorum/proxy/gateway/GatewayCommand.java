@@ -128,7 +128,8 @@ public final class GatewayCommand {
         try (var socket = new Socket()) {
             socket.setSoTimeout(CHECK_MILLIS);
             socket.connect(new InetSocketAddress(target.host(), target.port()), CHECK_MILLIS);
-            certificates.handshake(socket, target.host(), "h2").close();
+            // A member that has not joined its cluster delays the handshake of a client that offers only HTTP/2.
+            certificates.handshake(socket, target.host(), "h2", "http/1.1").close();
             return true;
         } catch (IOException e) {
             LOG.atWarn()
