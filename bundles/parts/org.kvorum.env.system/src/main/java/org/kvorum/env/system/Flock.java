@@ -36,8 +36,11 @@ final class Flock implements Closeable {
             if ("Linux".equals(System.getProperty("os.name"))) {
                 return take(file);
             }
-        } catch (IOException | LinkageError e) {
-            // An application that embeds a member need not have JNA.
+        } catch (VirtualMachineError e) {
+            throw e;
+        } catch (IOException | Error e) {
+            // An application that embeds a member need not have JNA. For a native library of another version, JNA
+            // throws a plain Error.
             LoggerFactory.getLogger(Flock.class)
                     .atLevel(e.getCause() instanceof ClassNotFoundException ? Level.INFO : Level.WARN)
                     .addKeyValue("path", file.toString())
