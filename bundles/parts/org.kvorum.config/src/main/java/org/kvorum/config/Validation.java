@@ -211,7 +211,7 @@ final class Validation {
             notices.add(Notice.warn(
                     "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced,"
                             + " ignoring user input.",
-                    Map.of("hint", "write-only-skip-check still has an effect")));
+                    Map.of("hint", "write-only-skip-check is not ignored: it discards v2 keys")));
         }
         var gone = Setting.all().stream()
                 .filter(setting -> setting.group() == Setting.Group.REMOVED && given.containsKey(setting.flag()))
