@@ -41,10 +41,7 @@ class TrainedStartTest {
         }
     }
 
-    /**
-     * A method of the cache needs its profile before its callers are optimized, at 50,000 calls. By default, the JVM
-     * waits for 250,000.
-     */
+    /** Profiling begins after 262,144 calls. An earlier start slows a new member, and a later one delays its peak. */
     @Test
     void frequentRequestsAreProfiledForTheOptimizingCompiler() throws Exception {
         var compilations = directory.resolve("compilations");
@@ -56,16 +53,15 @@ class TrainedStartTest {
             var key = ByteSequence.from(new byte[] {'k'});
             var profiled = Pattern.compile(" 3 +org.kvorum.rpc.service.KvService::range ")
                     .asPredicate();
-            for (int round = 0; round < 45 && !profiled.test(Files.readString(compilations)); round++) {
+            int reads = 0;
+            for (; reads < 300_000 && !profiled.test(Files.readString(compilations)); reads += 1000) {
                 Stream.generate(() -> client.getKVClient().get(key))
                         .limit(1000)
                         .toList()
                         .forEach(CompletableFuture::join);
             }
 
-            assertThat(profiled.test(Files.readString(compilations)))
-                    .as("compiled at tier 3 after 45,000 reads")
-                    .isTrue();
+            assertThat(reads).as("reads until the compilation at tier 3").isBetween(260_000, 275_000);
         }
     }
 
