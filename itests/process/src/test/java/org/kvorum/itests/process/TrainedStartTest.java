@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.client.KvorumClient;
 
 /** Starts members with the ahead-of-time cache that the build of the distribution has trained. */
 @Tag("full")
@@ -41,27 +42,29 @@ class TrainedStartTest {
         }
     }
 
-    /** Profiling begins after 262,144 calls. An earlier start slows a new member, and a later one delays its peak. */
+    /**
+     * Profiling begins after 262,144 calls. An earlier start slows a new member, and a later one delays its peak. The
+     * method must be too large for inlining: a lambda is optimized at 50,000 calls, and what it inlines stops counting.
+     */
     @Test
     void frequentRequestsAreProfiledForTheOptimizingCompiler() throws Exception {
         var compilations = directory.resolve("compilations");
         // without compilation in the background, the thresholds do not depend on the speed of the machine
         try (var member = startWith("-Xbatch -Xlog:jit+compilation=debug:file=" + compilations);
-                var client =
-                        Client.builder().endpoints(member.clientUrls().get(0)).build()) {
+                var client = KvorumClient.connect(member.clientUrls().get(0))) {
             assumeTrained(member);
-            var key = ByteSequence.from(new byte[] {'k'});
-            var profiled = Pattern.compile(" 3 +org.kvorum.rpc.service.KvService::range ")
+            var profiled = Pattern.compile(" 3 +org.kvorum.command.RangeRequest::decode ")
                     .asPredicate();
             int reads = 0;
             for (; reads < 300_000 && !profiled.test(Files.readString(compilations)); reads += 1000) {
-                Stream.generate(() -> client.getKVClient().get(key))
+                Stream.generate(() -> client.keyValue().get("k"))
                         .limit(1000)
                         .toList()
                         .forEach(CompletableFuture::join);
             }
 
-            assertThat(reads).as("reads until the compilation at tier 3").isBetween(260_000, 275_000);
+            // The next possible thresholds are half and twice as high. A read that the client repeats counts twice.
+            assertThat(reads).as("reads until the compilation at tier 3").isBetween(200_000, 290_000);
         }
     }
 
