@@ -635,6 +635,17 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
         return !isChain(logs(), WalCopy::covers) || !isChain(keys, Set::containsAll);
     }
 
+    /**
+     * Returns whether the logs show that a majority has voted twice in one term, because of wrong disks. Raft would not
+     * truncate the entries of the second leader, but commit them on that member. etcd does so, and its stores diverge
+     * if one of the differing entries is a write.
+     */
+    boolean hadTwoLeadersInOneTerm() {
+        var logs = logs();
+        return !quorumHasKeptItsDisks()
+                && logs.stream().anyMatch(log -> logs.stream().anyMatch(log::breaksLogMatching));
+    }
+
     private static <T> boolean isChain(List<T> all, BiPredicate<T, T> covers) {
         return all.stream()
                 .allMatch(one -> all.stream().allMatch(other -> covers.test(one, other) || covers.test(other, one)));

@@ -252,6 +252,7 @@ public final class OperatorSearch implements Search {
             return isManual(sequence)
                             || cluster.recoversWithApprovals()
                             || cluster.hasTwoHistories()
+                            || cluster.hadTwoLeadersInOneTerm()
                             || cluster.hasLogBeyondTheLeader()
                     ? Optional.empty()
                     : Optional.of("approvals do not bring all members back");
@@ -273,7 +274,7 @@ public final class OperatorSearch implements Search {
                 : Optional.empty();
     }
 
-    private static OperatedCluster run(List<String> sequence, long seed, boolean automation) {
+    static OperatedCluster run(List<String> sequence, long seed, boolean automation) {
         var cluster = new OperatedCluster(sequence.hashCode() + seed, automation);
         for (int i = 0; i < sequence.size(); i++) {
             cluster.perform(sequence.get(i));
