@@ -127,6 +127,24 @@ class OfflineToolTest {
         }
     }
 
+    @Test
+    void memberStartsWithoutFlockIfTheNativeLibraryOfJnaHasAnotherVersion() throws Exception {
+        var architecture = System.getProperty("os.arch").replace("amd64", "x86-64");
+        var library = kvorumutl.resolveSibling("../lib/jna/" + architecture + "/libjnidispatch.so");
+        var content = Files.readString(library, StandardCharsets.ISO_8859_1);
+        var older = content.replaceAll("(?<=\\x00)\\d\\.\\d\\.\\d(?=\\x00)", "1.0.0");
+        Files.writeString(directory.resolve("libjnidispatch.so"), older, StandardCharsets.ISO_8859_1);
+        try (var cluster = MixedCluster.found(directory, List.of(Kind.KVORUM))) {
+            var member = cluster.first(Kind.KVORUM);
+            member.terminate();
+            member.setJavaOptions("-Djna.boot.library.path=" + directory);
+            member.restart();
+
+            assertThat(member.logged("incompatible JNA native library")).isPositive();
+            etcdctl(member, "put key value");
+        }
+    }
+
     /** Scripts and the tests of etcd match these lines. */
     @Test
     void logsWhatEtcdutlLogs() throws Exception {
