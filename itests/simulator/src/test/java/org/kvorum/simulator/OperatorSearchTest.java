@@ -41,6 +41,16 @@ final class OperatorSearchTest {
         assertThat(failuresInGrownClusters(mistake)).isEmpty();
     }
 
+    /** For a while, all three stores differ. Later, two agree, and the third member waits for an approval. */
+    @ParameterizedTest
+    @CsvSource({"cut, compacted", "stop, compacted", "cut, many"})
+    void corruptAlarmDoesNotWaitForABlockedMember(String fault, String writes) {
+        var sequences = Stream.of("m3/0/m1/10/m2", "m1/0/m3/3/m2", "m2/0.3/m3/0/m1", "m3/3/m2/0/m1")
+                .map(order -> List.of(
+                        "bootstrap etcd", fault + " m2", "earlier all " + order, "write " + writes, "restored m2"));
+        assertThat(failures(sequences)).isEmpty();
+    }
+
     /** The leader of the empty cluster stops the first two members that return. Its log is shorter, or longer. */
     @ParameterizedTest
     @ValueSource(strings = {"few", "many"})

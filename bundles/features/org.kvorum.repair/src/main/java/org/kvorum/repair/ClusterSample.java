@@ -56,6 +56,12 @@ record ClusterSample(
         return connected.contains(id) && (report == null || report.state() == RepairReport.State.HEALTHY);
     }
 
+    /** Returns whether the process at the address of a member reports that it cannot run on its data. */
+    boolean isRecovering(long id) {
+        var report = reports.get(id);
+        return report != null && report.memberId() == 0;
+    }
+
     /** Returns whether the voters that pass a test are a quorum without this member. */
     boolean othersHaveQuorum(LongPredicate counts) {
         return quorum()

@@ -263,19 +263,23 @@ final class HashCheck implements MaintenanceTask {
         }
     }
 
-    /** Clears this member's alarm; when all voters agree, also clears the alarms of members that no longer exist. */
+    /**
+     * Clears this member's alarm. When all voters agree, also clears the alarms that name no current member. A
+     * recovering voter does not count: it serves no clients, and may wait for an operator.
+     */
     private void disarm(Set<Long> agreeing, ClusterSample then) {
         if (!(trust instanceof HashCheckState.Trusted)) {
             return;
         }
-        boolean all = then.voters().stream().allMatch(voter -> agreeing.contains(voter.id()));
+        boolean all = then.voters().stream()
+                .allMatch(voter -> agreeing.contains(voter.id()) || then.isRecovering(voter.id()));
         for (var alarm : member.maintenance().alarms(AlarmRequest.CORRUPT)) {
             long id = alarm.memberId();
             if (id == then.ownId() || (all && then.members().stream().noneMatch(each -> each.id() == id))) {
                 propose(
                         new AlarmRequest(AlarmRequest.DEACTIVATE, id, AlarmRequest.CORRUPT),
                         "disarm-corrupt-alarm",
-                        "the hashes of all members match");
+                        "the hashes of all running voters match");
             }
         }
     }
