@@ -264,7 +264,11 @@ final class SimTransport implements Transport {
     }
 
     private void take(SimTransport sender, Bytes encoded) {
-        if (closed || sender.options.clusterId() != options.clusterId()) {
+        if (closed) {
+            return;
+        }
+        if (sender.clusterId() != clusterId()) {
+            called(sender.callTo(0));
             return;
         }
         if (handler.isRemoved(sender.localId())) {

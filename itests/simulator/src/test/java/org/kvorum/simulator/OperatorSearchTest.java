@@ -41,6 +41,30 @@ final class OperatorSearchTest {
         assertThat(failuresInGrownClusters(mistake)).isEmpty();
     }
 
+    /** The sole voter must hear the real leader before it campaigns, whenever the streams try to connect. */
+    @ParameterizedTest
+    @ValueSource(strings = {"deny m1", "earlier m1 reboot m1/0/m3/3/m2", "lead m2", "restart all", "stop m1,wait 70"})
+    void restoredMemberAcknowledgesNothingBesideTheRealLeader(String before) {
+        assertThat(failuresInGrownClusters(before + ",restored m1")).isEmpty();
+    }
+
+    /** The flag has given one of the clusters its own ID, so Raft cannot stop the member, as it does in etcd. */
+    @ParameterizedTest
+    @ValueSource(strings = {"m1", "all"})
+    void secondClusterStopsAfterAutoRepairIsRemoved(String members) {
+        var sequences = Stream.of("empty m1", "restored m1")
+                .flatMap(disk -> Stream.of(
+                        "FLAG," + disk,
+                        "FLAG,lead m2," + disk,
+                        "FLAG,late m1," + disk,
+                        "FLAG," + disk + " reboot m1/3/m2/0.3/m3",
+                        disk + " reboot m3/3/m1/10/m2,FLAG m1/3/m2/0.3/m3",
+                        "cut m1," + disk + ",FLAG,cut m1"))
+                .map(actions -> "bootstrap grown," + actions.replace("FLAG", "auto-repair " + members))
+                .map(actions -> List.of(actions.split(",", -1)));
+        assertThat(failures(sequences)).isEmpty();
+    }
+
     /** For a while, all three stores differ. Later, two agree, and the third member waits for an approval. */
     @ParameterizedTest
     @CsvSource({"cut, compacted", "stop, compacted", "cut, many"})

@@ -14,6 +14,7 @@ import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
@@ -21,9 +22,11 @@ import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.RestartException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.raft.Message;
+import org.kvorum.settings.Setting;
 
 /** The self-repair of one member, through its restarts. */
 final class AutoRepair implements MemberExtension {
@@ -34,7 +37,6 @@ final class AutoRepair implements MemberExtension {
     private final OfflineTools tools;
     private volatile @Nullable Supervisor supervisor;
     private volatile @Nullable HashCheck hashes;
-    private volatile @Nullable IdentityCheck identity;
     private volatile @Nullable HistoryGuard guard;
     private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
 
@@ -71,18 +73,30 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public void start(SupervisedMember member) {
-        identity = new IdentityCheck(context, member);
+        requireOwnData(member);
         // A new log has no entry to compare. Raft alone shows whether the member has lost entries.
         guard = member.hasNewLog() ? null : new HistoryGuard(context, member);
         supervise(member);
     }
 
+    /** Throws {@link RestartException} before a second process takes part in Raft under the ID of another member. */
+    private void requireOwnData(SupervisedMember member) {
+        var settings = context.settings();
+        IdentityPolicy.otherOwner(
+                        member.membership().members(),
+                        member.member().memberId(),
+                        settings.get(Setting.NAME),
+                        settings.get(Setting.INITIAL_ADVERTISE_PEER_URLS))
+                .filter(owner -> !settings.get(Setting.FORCE_NEW_CLUSTER))
+                .ifPresent(owner -> {
+                    throw new RestartException(new Corruption(
+                            Corruption.Part.IDENTITY,
+                            "the WAL is that of the member at " + String.join(",", owner.peerUrls())));
+                });
+    }
+
     @Override
     public void called(PeerCall call) {
-        var check = identity;
-        if (check != null) {
-            check.called(call);
-        }
         var histories = guard;
         if (histories != null) {
             histories.called(call);

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.transport.PeerObservation;
 
@@ -38,24 +37,6 @@ final class IdentityPolicy {
                 .filter(owner -> stored.stream()
                         .anyMatch(each -> each.name().equals(name) && !Collections.disjoint(each.peerUrls(), urls)))
                 .findFirst();
-    }
-
-    /**
-     * Returns whether a peer of another history shows that a sole member was bootstrapped or restored by mistake: it
-     * has a quorum, lists this member as started, and was bootstrapped with the same flags. With another token, or
-     * beside a minority of the old members, the cluster may have been rebuilt on purpose.
-     *
-     * @param running the cluster of this member
-     */
-    static boolean isListedBy(PeerObservation peer, InitialCluster running, String name, List<String> urls) {
-        boolean listed = Stream.concat(
-                        peer.members().stream(),
-                        Stream.ofNullable(peer.report())
-                                .flatMap(report -> report.cluster().pendingReplacements().stream()))
-                .filter(member ->
-                        PeerObservation.hasStarted(member) && member.name().equals(name))
-                .anyMatch(member -> !Collections.disjoint(member.peerUrls(), urls));
-        return peer.current() && listed && running.describes(peer.clusterId());
     }
 
     /**

@@ -87,11 +87,8 @@ final class BootstrapPolicyTest {
         var list = new PeerClient.MemberList(
                 clusterId, peer(urls, kind).orElseThrow().members());
         var own = initialMember(1);
-        assertThat(IdentityPolicy.isListedBy(
-                        new PeerObservation(urls, null, list, quorum),
-                        new InitialCluster(77, List.of(own)),
-                        own.name(),
-                        own.peerUrls()))
+        assertThat(new PeerObservation(urls, null, list, quorum)
+                        .refutes(new InitialCluster(77, List.of(own)), own.name(), own.peerUrls()))
                 .isEqualTo(refuted);
     }
 

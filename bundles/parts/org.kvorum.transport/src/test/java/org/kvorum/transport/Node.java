@@ -25,6 +25,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.LogDigest;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
@@ -55,6 +56,7 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     final Queue<SendFailure> failures = new ConcurrentLinkedQueue<>();
     final Queue<Boolean> snapshots = new ConcurrentLinkedQueue<>();
     final Queue<Long> disconnected = new ConcurrentLinkedQueue<>();
+    final Queue<PeerCall> calls = new ConcurrentLinkedQueue<>();
     final Set<Long> removedIds = ConcurrentHashMap.newKeySet();
     final AtomicInteger toldRemoved = new AtomicInteger();
     volatile boolean full;
@@ -194,6 +196,11 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     @Override
     public void reportSnapshot(long id, boolean arrived) {
         snapshots.add(arrived);
+    }
+
+    @Override
+    public void called(PeerCall call) {
+        calls.add(call);
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Message;
@@ -74,6 +75,16 @@ final class PeerPortTest {
         node.removedIds.add(0xbL);
         assertAnswer(wire().post("/raft", BODY), 403, "{\"message\":\"cannot process message from removed member\"}");
         assertThat(node.messages).isEmpty();
+    }
+
+    @Test
+    void memberLearnsWhoSendsAMessageOfAnotherCluster() throws IOException, InterruptedException {
+        var url = "http://127.0.0.1:1";
+        var sender = wire().without("X-Raft-To").with("X-PeerURLs", url);
+        sender.post("/raft", BODY);
+        sender.with("X-Etcd-Cluster-ID", "c2").post("/raft", BODY);
+        await("the member is told", () -> !node.calls.isEmpty());
+        assertThat(node.calls).containsExactly(new PeerCall(0xc2, 0xb, 0, List.of(url)));
     }
 
     @Test

@@ -34,6 +34,7 @@ import org.kvorum.server.auth.Logins;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
+import org.kvorum.server.cluster.SecondClusterCheck;
 import org.kvorum.server.health.HealthTracker;
 import org.kvorum.server.health.LeaderPlacement;
 import org.kvorum.server.lease.LeaderLeases;
@@ -91,6 +92,7 @@ final class MemberAssembly {
     private final Extensions extensions;
     private final EventFile events;
     private final HealthTracker health;
+    private final SecondClusterCheck secondCluster;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
     final MemberRuntime runtime;
@@ -191,6 +193,8 @@ final class MemberAssembly {
                 raft.peers,
                 raft.barrier,
                 storage.snapshotSender);
+        secondCluster = new SecondClusterCheck(
+                runtime, data.clusterId(), data.membership(), raft.peers, raft.barrier::linearizable);
         raft.consensus.attach(newOutput(newApplier(writes), leases));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
@@ -217,6 +221,7 @@ final class MemberAssembly {
     }
 
     private void called(PeerCall call) {
+        secondCluster.called(call);
         extensions.all().forEach(each -> each.extension().called(call));
     }
 

@@ -32,6 +32,7 @@ class OperatorOracleTest {
 
     private static final List<String> MORE = List.of(
             "bootstrap grown,lead m2,empty m1,wait 70: m2 m3",
+            "bootstrap grown,auto-repair all,lead m2,empty m1,wait 8: m2 m3",
             "bootstrap grown,empty m1 reboot m2/0.3/m1/3/m3: m2 m3",
             "bootstrap grown,restored m1 reboot m1/3/m3/3/m2: m2 m3",
             "bootstrap kvorum,earlier m2 reboot m2/0/m3/10/m1: m1 m3",

@@ -7,7 +7,7 @@ import java.util.List;
  * An attempt of another member to connect to this one.
  *
  * @param from the id of the caller
- * @param to the id that the caller expects at this address; 0 if it only requests the report
+ * @param to the id that the caller expects at this address; 0 if it opens no stream
  * @param urls the peer URLs of the caller
  */
 public record PeerCall(long clusterId, long from, long to, List<String> urls) {

@@ -32,7 +32,10 @@ public interface PeerHandler {
     /** Returns whether the id belongs to a member that was removed from the cluster. */
     boolean isRemoved(long id);
 
-    /** Called for each attempt to open a stream or to read the status, also if it is rejected. */
+    /**
+     * Called for each attempt to open a stream or to read the status, also if it is rejected, and for each message of
+     * another cluster.
+     */
     default void called(PeerCall call) {}
 
     /**

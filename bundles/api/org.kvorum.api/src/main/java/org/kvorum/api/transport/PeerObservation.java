@@ -7,7 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
@@ -54,6 +56,22 @@ public record PeerObservation(
     /** Returns whether it knows that a member has run under this ID. */
     public boolean listsAsStarted(long id) {
         return members().stream().anyMatch(member -> member.id() == id && hasStarted(member));
+    }
+
+    /**
+     * Returns whether this peer of another history shows that a sole member was bootstrapped or restored by mistake: it
+     * has a quorum, lists that member as started, and was bootstrapped with the same flags. With another token, or
+     * beside a minority of the old members, the cluster may have been rebuilt on purpose.
+     *
+     * @param running the cluster of the sole member
+     */
+    public boolean refutes(InitialCluster running, String name, List<String> peerUrls) {
+        boolean listed = Stream.concat(
+                        members().stream(),
+                        Stream.ofNullable(report).flatMap(told -> told.cluster().pendingReplacements().stream()))
+                .filter(member -> hasStarted(member) && member.name().equals(name))
+                .anyMatch(member -> !Collections.disjoint(member.peerUrls(), peerUrls));
+        return current && listed && running.describes(clusterId());
     }
 
     /** Returns whether it has one of these peer URLs. */

@@ -55,6 +55,8 @@ final class RaftEndpoints {
 
     private HttpBody pipeline(HttpExchange exchange) {
         if (refused(exchange, "POST")) {
+            // The heartbeats of another cluster arrive before a new sole voter campaigns. Its streams may come later.
+            RecoveringEndpoints.senderOf(exchange).ifPresent(local.handler()::called);
             return HttpBody.IGNORED;
         }
         introduce(exchange);

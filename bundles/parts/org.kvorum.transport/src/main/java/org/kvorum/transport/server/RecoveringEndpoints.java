@@ -60,10 +60,14 @@ final class RecoveringEndpoints {
 
     /** Returns the sender of a request for a stream or for the status. */
     static Optional<PeerCall> callOf(HttpExchange exchange) {
-        if (!exchange.rawPath().equals(HttpPeerClient.STATUS_PATH)
-                && !exchange.rawPath().startsWith("/raft/stream/")) {
-            return Optional.empty();
-        }
+        var path = exchange.rawPath();
+        return path.equals(HttpPeerClient.STATUS_PATH) || path.startsWith("/raft/stream/")
+                ? senderOf(exchange)
+                : Optional.empty();
+    }
+
+    /** Returns the sender of any request; empty if its headers name none. */
+    static Optional<PeerCall> senderOf(HttpExchange exchange) {
         var headers = exchange.requestHeaders();
         var cluster = PeerHeaders.id(headers.get(PeerHeaders.CLUSTER_ID));
         var from = PeerHeaders.id(headers.get(PeerHeaders.FROM));
