@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,7 +56,13 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     private final Set<String> replicated = new TreeSet<>();
 
     private final Map<Entry, Bytes> predecessors = new HashMap<>();
-    private boolean merged;
+
+    /** The entries that have followed different entries in two WALs. */
+    private final Set<Entry> mergePoints = new HashSet<>();
+
+    /** The entries that have been the first ones after a Raft snapshot. */
+    private final Set<Entry> afterSnapshots = new HashSet<>();
+
     private boolean denying;
 
     /** Whether a wrong disk has broken an assumption of Raft, so that etcd may also fail with an intact quorum. */
@@ -613,7 +620,11 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
             for (var entry : wal.map(WalCopy::entries).orElse(List.of())) {
                 if (1 < entry.term() && !entry.data().isEmpty()) {
                     var known = before == null ? null : predecessors.putIfAbsent(entry, before);
-                    merged |= known != null && !known.equals(before);
+                    if (known != null && !known.equals(before)) {
+                        mergePoints.add(entry);
+                    } else if (before == null && 1 < wal.orElseThrow().start().term()) {
+                        afterSnapshots.add(entry);
+                    }
                     before = entry.data();
                 }
             }
@@ -623,7 +634,15 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
     /** Returns whether a WAL has had entries of two histories. */
     boolean hasMerged() {
         checkNoMerge();
-        return merged;
+        return !mergePoints.isEmpty();
+    }
+
+    /**
+     * Returns whether two histories were merged although the members could compare them. They cannot if a snapshot has
+     * replaced all entries that differ, and the other log ends with its index and term. etcd merges those logs too.
+     */
+    boolean hasMergedComparableLogs() {
+        return hasMerged() && !afterSnapshots.containsAll(mergePoints);
     }
 
     /**

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  *   <li>No second cluster acknowledges writes from 5 s after the real one can reach it. It acknowledges none if it
  *       starts with a new log beside the real leader, or after its member has exited once.
  *   <li>An emptied member does not vote while a reachable peer knows it, unless it lists only itself and has no flag.
- *   <li>With {@code --auto-repair} on all members, no WAL has had entries of two histories.
+ *   <li>With {@code --auto-repair} on all members, no WAL has had entries of two histories, unless a snapshot had
+ *       replaced the entries that differ.
  *   <li>No write is lost that the oracle keeps, or that preceded the wrong disks of a single member.
  *   <li>Nothing is quarantined, and no member is removed, except with {@code --replace-if-empty}.
  *   <li>The cluster is available if the oracle's is, or if a quorum has kept its disks.
@@ -237,7 +238,7 @@ public final class OperatorSearch implements Search {
             return Optional.of("acknowledged writes have left the data directories: " + lost);
         }
         // A member without the flag compares no logs, as in etcd.
-        if (!isManual(sequence) && !has(sequence, "auto-repair") && cluster.hasMerged()) {
+        if (!isManual(sequence) && !has(sequence, "auto-repair") && cluster.hasMergedComparableLogs()) {
             return Optional.of("two histories were merged");
         }
         // Only a restore corrupts a store: with the same IDs, its member applies the entries of the snapshot again.

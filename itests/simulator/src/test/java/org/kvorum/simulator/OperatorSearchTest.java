@@ -3,6 +3,7 @@ package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +74,21 @@ final class OperatorSearchTest {
                 .map(order -> List.of(
                         "bootstrap etcd", fault + " m2", "earlier all " + order, "write " + writes, "restored m2"));
         assertThat(failures(sequences)).isEmpty();
+    }
+
+    /** m2 leads with a snapshot at the last index and term of m3. Only the hashes show that m3 has another history. */
+    @Test
+    void memberWhoseLogCannotBeComparedIsBlockedByItsHash() {
+        var actions = "bootstrap etcd,other m1 reboot m1/3/m3/0/m2,earlier m2 reboot m3/0.3/m1/3/m2,cut all,"
+                + "restored m2 reboot m2/0.3/m1/0.3/m3,restored m3";
+        var sequence = List.of(actions.split(",", -1));
+        assertThat(search.failure(sequence)).isEmpty();
+
+        var cluster = OperatorSearch.run(sequence, 0, true);
+        assertThat(cluster.hasMerged()).isTrue();
+        assertThat(cluster.copyDisk(cluster.hosts.get(2))).containsKey(Path.of("/data/member/kvorum/finding"));
+        assertThat(cluster.isAvailable()).isTrue();
+        assertThat(cluster.kept()).isEqualTo(cluster.acknowledged());
     }
 
     /** The leader of the empty cluster stops the first two members that return. Its log is shorter, or longer. */
