@@ -46,13 +46,13 @@ final class EventSet {
         return pair;
     }
 
-    /** Returns whether the round may encode no further delivery. */
+    /** Returns whether the round may build no further delivery. */
     boolean isFull() {
         return deliveryBytesLeft < 0;
     }
 
-    /** Counts a newly encoded delivery. */
+    /** Counts a new delivery. */
     void count(Delivery delivery) {
-        deliveryBytesLeft -= delivery.encoded().length();
+        deliveryBytesLeft -= delivery.length();
     }
 }

@@ -384,8 +384,9 @@ final class HubStream implements WatchStream {
             }
             return delivery.omittedRevision();
         }
-        for (var rest = delivery; ; ) {
-            var head = rest.head(watcher.createRevision, unlimited ? MERGED_BYTES_MAX : 0);
+        for (var rest = delivery; rest != null; ) {
+            var split = rest.splitRevisions(watcher.createRevision, unlimited ? MERGED_BYTES_MAX : 0);
+            var head = split.head();
             if (!unlimited && !hasSpace(head)) {
                 if (watcher.state == Watcher.State.SYNCED) {
                     delay(watcher, head.revision(0));
@@ -393,11 +394,9 @@ final class HubStream implements WatchStream {
                 return head.revision(0);
             }
             sendEvents(watcher, head);
-            if (head.events().size() == rest.events().size()) {
-                return delivery.omittedRevision();
-            }
-            rest = rest.after(head);
+            rest = split.rest();
         }
+        return delivery.omittedRevision();
     }
 
     /** Returns whether a sink that is short of memory takes these events. If not, the stream waits until it does. */
@@ -405,7 +404,7 @@ final class HubStream implements WatchStream {
         if (unflushed && !closed) {
             sink.flush();
         }
-        int bytes = next.encoded().length() + MESSAGE_OVERHEAD_BYTES;
+        int bytes = next.length() + MESSAGE_OVERHEAD_BYTES;
         accepting = sink.isReady(bytes);
         waitingBytes = accepting ? 0 : bytes;
         return accepting;
@@ -415,42 +414,21 @@ final class HubStream implements WatchStream {
         long revision =
                 watcher.headerRevision(delivery.revision(delivery.events().size() - 1));
         watcher.idle = false;
-        if (watcher.fragment
-                && delivery.events().size() > 1
-                && delivery.encoded().length() + MESSAGE_OVERHEAD_BYTES >= hub.messageBytesMax()) {
-            sendParts(watcher, revision, delivery);
-        } else {
-            send(new WatchMessage(
-                    revision, watcher.id, false, false, 0, "", false, delivery.events(), delivery.encoded()));
+        var last = delivery;
+        while (watcher.fragment) {
+            var split = last.splitEvents(hub.messageBytesMax() - MESSAGE_OVERHEAD_BYTES);
+            if (split.rest() == null) {
+                break;
+            }
+            send(eventsMessage(watcher, revision, split.head(), true));
+            last = split.rest();
         }
-        hub.sent(delivery.events().size(), delivery.encoded().length() + MESSAGE_OVERHEAD_BYTES);
+        send(eventsMessage(watcher, revision, last, false));
+        hub.sent(delivery.events().size(), delivery.length() + MESSAGE_OVERHEAD_BYTES);
     }
 
-    private void sendParts(Watcher watcher, long revision, Delivery delivery) {
-        int events = delivery.events().size();
-        int spaceBytes = hub.messageBytesMax() - MESSAGE_OVERHEAD_BYTES;
-        int from = 0;
-        int begin = 0;
-        while (from < events) {
-            int to = from;
-            int end = begin;
-            do {
-                end += Delivery.fieldBytes(delivery.events().get(to++));
-            } while (to < events
-                    && end - begin + Delivery.fieldBytes(delivery.events().get(to)) < spaceBytes);
-            send(new WatchMessage(
-                    revision,
-                    watcher.id,
-                    false,
-                    false,
-                    0,
-                    "",
-                    to < events,
-                    delivery.events().subList(from, to),
-                    delivery.encoded().slice(begin, end)));
-            from = to;
-            begin = end;
-        }
+    private static WatchMessage eventsMessage(Watcher watcher, long revision, Delivery part, boolean fragment) {
+        return new WatchMessage(revision, watcher.id, false, false, 0, "", fragment, part.events(), part.encoded());
     }
 
     private void send(WatchMessage message) {

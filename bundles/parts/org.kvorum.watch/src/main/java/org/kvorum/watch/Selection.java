@@ -83,13 +83,13 @@ final class Selection {
      * Returns the events of as many whole revisions as fit. A single event always fits.
      *
      * @param bytesMax the same for all calls
-     * @return {@code null} if they are not encoded yet, and the round is full
+     * @return {@code null} if they are not collected yet, and the round is full
      */
     @Nullable
     Delivery delivery(boolean prevKv, long bytesMax) {
         var made = prevKv ? withPrevious : plain;
         if (made == null && !set.isFull()) {
-            made = encode(prevKv, bytesMax);
+            made = collect(prevKv, bytesMax);
             set.count(made);
             if (prevKv) {
                 withPrevious = made;
@@ -100,7 +100,7 @@ final class Selection {
         return made;
     }
 
-    private Delivery encode(boolean prevKv, long bytesMax) {
+    private Delivery collect(boolean prevKv, long bytesMax) {
         var indexes = new int[size];
         for (var each = this; each != null && each.size > 0; each = each.shorter) {
             indexes[each.size - 1] = each.last;

@@ -93,6 +93,9 @@ final class LoopWatchHubTest {
                 assertThat(first == last ? 0 : message.encodedEvents().length()).isLessThanOrEqualTo(1 << 20);
                 assertThat(message.encodedEvents())
                         .isEqualTo(Delivery.of(message.events(), 0).encoded());
+                assertThat(Backing.array(message.encodedEvents()).length)
+                        .as("it keeps no other events alive")
+                        .isLessThan(message.encodedEvents().length() + 20);
                 assertThat(message.revision())
                         .as("a client may resume after it")
                         .isEqualTo(last);
