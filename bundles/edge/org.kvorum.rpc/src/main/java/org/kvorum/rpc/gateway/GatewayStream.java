@@ -188,6 +188,9 @@ final class GatewayStream extends GatewayCall
 
     @Override
     public void send(Bytes response) {
+        if (!canSend(response.length(), this)) {
+            return;
+        }
         synchronized (sending) {
             if (closed) {
                 return;

@@ -35,12 +35,19 @@ import org.slf4j.LoggerFactory;
  *              then the oldest is closed
  * </pre>
  *
+ * <p>An unsent message is charged what it keeps alive, until it is dropped: {@linkplain Account#queue on its way} to
+ * the event loop, {@linkplain Account#useForResponses in an HTTP/2 stream}, and {@linkplain ChannelBacklog in the
+ * channel}.
+ *
  * <p>Streams wait before their responses exhaust the memory. Clients that do not read must not keep it from those that
  * do, so their connections are then closed.
  */
 public final class ConnectionMemory {
     /** The objects of a call, approximately. */
     public static final int CALL_BYTES = 1024;
+
+    /** The objects of a message that waits, or of a buffer in a channel, approximately. */
+    public static final int MESSAGE_BYTES = 160;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionMemory.class);
     private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf("kvorum.memory");
@@ -114,6 +121,7 @@ public final class ConnectionMemory {
             untrustedConnections.add(connection);
         }
         connection.closeFuture().addListener(closed -> account.close());
+        ChannelBacklog.install(connection, account);
         if (!admitted) {
             var unused = connection.close();
         }
@@ -306,18 +314,22 @@ public final class ConnectionMemory {
             return true;
         }
 
-        /** Like {@link #use}, for responses. They may use more than requests, because the work for them is done. */
-        public synchronized boolean useForResponses(long change) {
-            if (change == 0 || closed) {
+        /**
+         * Like {@link #use}, for responses. They may use more than requests, because the work for them is done.
+         *
+         * @param read whether the client has taken some bytes; those of an incomplete message free no memory
+         */
+        public synchronized boolean useForResponses(long change, boolean read) {
+            if ((change == 0 && !read) || closed) {
                 return true;
             }
-            if (!use(change, true)) {
+            if (change != 0 && !use(change, true)) {
                 return false;
             }
             long before = unread;
             unread = before + change;
             unreadBytes.addAndGet(change);
-            if (connection != null && (before == 0 || change < 0)) {
+            if (connection != null && (before == 0 || change < 0 || read)) {
                 synchronized (slowReaders) {
                     slowReaders.remove(this);
                     if (unread > 0) {
@@ -330,14 +342,30 @@ public final class ConnectionMemory {
         }
 
         /** Counts a response that was just passed to the event loop, until that has written it. */
-        public void queue(long bytes) {
+        public void queue(long length) {
             if (connection == null) {
                 return;
             }
+            long bytes = length + MESSAGE_BYTES;
             queuedBytes.addAndGet(bytes);
             if (queued.getAndAdd(bytes) == 0) {
                 later(0, () -> queuedBytes.addAndGet(-queued.getAndSet(0)));
             }
+        }
+
+        /**
+         * Returns whether a response may be passed to the event loop. Streams that wait for {@link #admits} stay below
+         * this limit. It is for many that send a long message without waiting, faster than the event loops take them.
+         */
+        public boolean canQueue(long length) {
+            return length <= SPARE_BYTES_MIN
+                    || !isQueueLong()
+                    || all.used() + queuedBytes.get() <= all.bytesMax() / 4 * 5;
+        }
+
+        /** Returns whether the responses on their way to the event loops take more than an eighth of the memory. */
+        public boolean isQueueLong() {
+            return connection != null && queuedBytes.get() > all.bytesMax() / 8;
         }
 
         /** Runs a task on the event loop, after the earlier ones; never if the loop has stopped. */
@@ -384,19 +412,22 @@ public final class ConnectionMemory {
         }
 
         private void disconnect() {
-            var channel = Objects.requireNonNull(connection);
             // Not immediately, because it may be the connection that is being read.
-            later(0, () -> {
-                var first = channel.pipeline().firstContext();
-                if (channel.isActive() && first != null) {
-                    LOG.atWarn()
-                            .addKeyValue("remote-addr", AddressText.of(channel.remoteAddress()))
-                            .addKeyValue("unread-bytes", unread)
-                            .log("closing the connection of a client that does not read its responses, to free memory");
-                    // This bypasses TLS, which would wait for the client to read its last message.
-                    var unused = first.close();
-                }
-            });
+            later(0, this::disconnectNow);
+        }
+
+        /** Closes the connection of a client that does not read. Event loop only. */
+        void disconnectNow() {
+            var channel = Objects.requireNonNull(connection);
+            var first = channel.pipeline().firstContext();
+            if (channel.isActive() && first != null) {
+                LOG.atWarn()
+                        .addKeyValue("remote-addr", AddressText.of(channel.remoteAddress()))
+                        .addKeyValue("unread-bytes", unread)
+                        .log("closing the connection of a client that does not read its responses, to free memory");
+                // This bypasses TLS, which would wait for the client to read its last message.
+                var unused = first.close();
+            }
         }
 
         private synchronized boolean use(long change, boolean answers) {

@@ -161,6 +161,18 @@ public abstract class CallContext implements RpcContext {
     }
 
     /**
+     * Returns whether a message of this length may be passed to the transport. If not, ends the stream with a status
+     * that lets its client resume. See {@link ConnectionMemory.Account#canQueue}.
+     */
+    protected final boolean canSend(long length, Interceptor.Stream stream) {
+        if (memory == null || memory.canQueue(length)) {
+            return true;
+        }
+        stream.abort(LargeMessage.interrupted(memory.refusal()));
+        return false;
+    }
+
+    /**
      * Counts a message of a stream, after it was passed to the transport.
      *
      * @param encodedBytes its size in the transport, as far as it was not passed in earlier pieces
@@ -168,8 +180,13 @@ public abstract class CallContext implements RpcContext {
     protected final void sent(int length, int encodedBytes) {
         counted.responded(length);
         mounted.metrics().sent(length);
-        if (memory != null) {
-            memory.queue(encodedBytes);
+        queued(encodedBytes);
+    }
+
+    /** Counts a message or a piece of one, after it was passed to the transport. */
+    final void queued(int bytes) {
+        if (memory != null && bytes > 0) {
+            memory.queue(bytes);
         }
     }
 

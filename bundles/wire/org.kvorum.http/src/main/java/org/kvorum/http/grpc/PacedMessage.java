@@ -114,7 +114,9 @@ public final class PacedMessage {
         try {
             // Other streams may have taken the memory while this one waited for its turn.
             if (hasSpace()) {
-                remaining -= writer.write(remaining);
+                int bytes = writer.write(remaining);
+                call.queued(bytes);
+                remaining -= bytes;
                 polls = 0;
             }
         } catch (IOException | RuntimeException | LinkageError e) {

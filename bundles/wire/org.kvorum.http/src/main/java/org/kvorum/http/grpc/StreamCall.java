@@ -176,6 +176,9 @@ final class StreamCall extends GrpcCall
     @Override
     public void send(Bytes head, Bytes shared) {
         int length = head.length() + shared.length();
+        if (!canSend(length, this)) {
+            return;
+        }
         synchronized (sending) {
             if (!closed) {
                 call.send(head, shared);
@@ -189,6 +192,10 @@ final class StreamCall extends GrpcCall
         if (call.isInProcess()) {
             // A client in the same process receives each message as one object.
             messages.forEach(message -> send(message.gather()));
+            return;
+        }
+        if (!canSend(messages.stream().mapToLong(LargeMessage::length).sum(), this)) {
+            messages.forEach(LargeMessage::release);
             return;
         }
         var read = methods.largeResponses.buffers.read(messages);

@@ -69,7 +69,11 @@ final class FrameWriter {
     private long window = Frames.DEFAULT_WINDOW_BYTES;
     private long streamWindow = Frames.DEFAULT_WINDOW_BYTES;
     private int frameBytesMax = Frames.DEFAULT_FRAME_BYTES_MAX;
-    private long unreadBytes;
+
+    /** The changes since {@link #charge}: of the bytes that wait in the streams, and of their memory. */
+    private long pendingChange;
+
+    private long keptChange;
     private boolean writing;
     private boolean flushNeeded;
 
@@ -107,15 +111,20 @@ final class FrameWriter {
         return streamWindow + call.credit <= Integer.MAX_VALUE;
     }
 
-    /** Counts output that the windows of the client do not allow yet. */
-    void unread(int change) {
-        unreadBytes += change;
+    /** Records a change of the output that waits in a stream. */
+    void count(int pending, long kept) {
+        pendingChange += pending;
+        keptChange += kept;
     }
 
-    /** Returns the bytes that the client has not taken yet. */
-    long unreadBytes() {
-        // Acknowledgements, headers and resets need no window, so they wait in the channel.
-        return unreadBytes + connection.channel().bytesBeforeWritable();
+    /** Charges the connection for the output that still waits. Returns {@code false} if there is not enough memory. */
+    boolean charge() {
+        if (!connection.memory().useForResponses(keptChange, pendingChange < 0)) {
+            return false;
+        }
+        pendingChange = 0;
+        keptChange = 0;
+        return true;
     }
 
     /** Forgets a stream that has ended. */
@@ -148,10 +157,14 @@ final class FrameWriter {
 
     /** Passes the submitted output to its streams, and writes as much as possible. */
     void takeSubmitted() {
-        if (connection.isReading()) {
-            // Other requests are still being read. Their responses leave together with these.
-            return;
+        // If other requests are still being read, their responses leave together with these.
+        if (!connection.isReading()) {
+            takeSubmittedNow();
         }
+    }
+
+    /** Like {@link #takeSubmitted}, also between two requests. */
+    void takeSubmittedNow() {
         List<OutboundItem> taken;
         synchronized (submission) {
             taken = submitted;

@@ -55,7 +55,6 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private final Map<Integer, Http2Stream> streams = new HashMap<>();
 
     private @Nullable ChannelHandlerContext context;
-    private long countedUnreadBytes;
     private volatile boolean reading;
     private boolean closing;
 
@@ -179,6 +178,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        // The memory is released then, but channelInactive() waits behind all other tasks of the event loop.
+        ctx.channel().closeFuture().addListener(closed -> discardOutput());
         writer.greet(limits.concurrentStreamsMax());
         keepalive.start();
     }
@@ -262,7 +263,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void disconnect(Http2Error error) {
         if (!closing) {
-            closing = true;
+            discardOutput();
             Frames.goAway(writer.out, lastStream, error.code(), String.valueOf(error.getMessage()));
             writer.flush();
             var unused = context().close();
@@ -271,8 +272,15 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection without notifying the client. */
     void close() {
-        closing = true;
+        discardOutput();
         var unused = context().close();
+    }
+
+    /** Begins to close. With TLS, that can take seconds, during which no output may wait. */
+    private void discardOutput() {
+        closing = true;
+        streams.values().forEach(Http2Stream::discardOutput);
+        var unused = writer.charge();
     }
 
     // ---- events of the reader ----
@@ -438,9 +446,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (closing) {
             return;
         }
-        long bytes = writer.unreadBytes();
-        if (memory.useForResponses(bytes - countedUnreadBytes)) {
-            countedUnreadBytes = bytes;
+        if (writer.charge()) {
             closeIfDone();
         } else {
             disconnect(notReading());

@@ -66,6 +66,8 @@ final class Http2Stream implements CallTransport, WebExchange {
     private @Nullable OutboundItem first;
     private @Nullable OutboundItem last;
     private int pending;
+    /** The memory of the items that are not written completely. */
+    private long keptBytes;
     /** How much of a message has to follow what is written. */
     private long messageLeft;
 
@@ -92,7 +94,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** Whether the deadline has passed in the middle of a message. */
     boolean overdue;
 
-    /** The bytes that were submitted but not written to the connection. */
+    /** The bytes that were submitted but not written to the connection, and the objects that hold them. */
     private volatile int unsent;
 
     private volatile int readyBytes = READY_BYTES;
@@ -169,6 +171,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     public void respond(Bytes message) {
         boolean gzip = head.gzip() && head.acceptsGzip() && message.length() <= COMPRESSED_BYTES_MAX;
         submit(OutboundItem.respond(this, gzip ? Gzip.compress(message) : message, gzip));
+        responded();
     }
 
     @Override
@@ -209,6 +212,23 @@ final class Http2Stream implements CallTransport, WebExchange {
     @Override
     public void end() {
         end(StatusCode.OK, "");
+        responded();
+    }
+
+    /**
+     * Counts a whole response that is longer than what its call is charged. The event loop may respond to thousands of
+     * short requests before it writes, so it does not let a long queue grow.
+     */
+    private void responded() {
+        int bytes = unsent;
+        if (bytes <= ConnectionMemory.CALL_BYTES) {
+            return;
+        }
+        if (memory().isQueueLong() && connection.context().executor().inEventLoop()) {
+            connection.writer.takeSubmittedNow();
+        } else {
+            memory().queue(bytes);
+        }
     }
 
     @Override
@@ -223,7 +243,9 @@ final class Http2Stream implements CallTransport, WebExchange {
     }
 
     private void submit(OutboundItem output) {
-        UNSENT.addAndGet(this, output.remaining());
+        if (output.remaining() > 0) {
+            UNSENT.addAndGet(this, output.remaining() + ConnectionMemory.MESSAGE_BYTES);
+        }
         connection.writer.submit(output);
     }
 
@@ -295,7 +317,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     private long receivedBytes() {
         return messageBytes
                 + messages.bytes()
-                + (held == null ? 0 : held.remaining())
+                + (held == null ? 0 : held.capacity())
                 + (events == null ? 0 : events.heldBytes());
     }
 
@@ -371,8 +393,7 @@ final class Http2Stream implements CallTransport, WebExchange {
             return false;
         }
         ending = output.ends();
-        pending += output.remaining();
-        connection.writer.unread(output.remaining());
+        count(output.remaining(), output.remaining() > 0 ? output.keptBytes() : 0);
         if (last == null) {
             first = output;
         } else {
@@ -380,6 +401,12 @@ final class Http2Stream implements CallTransport, WebExchange {
         }
         last = output;
         return true;
+    }
+
+    private void count(int pendingChange, long keptChange) {
+        pending += pendingChange;
+        keptBytes += keptChange;
+        connection.writer.count(pendingChange, keptChange);
     }
 
     /** Returns the output to continue with, {@code null} if there is none. */
@@ -411,17 +438,22 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** Writes the next {@code length} bytes; there must be as many. */
     void write(GatheringOutput out, int length) {
         int left = length;
+        int sent = length;
+        long dropped = 0;
         for (var output = next(); left > 0 && output != null; output = next()) {
             messageLeft += output.messageBytes();
             int written = output.write(out, left);
             messageLeft -= written;
             left -= written;
+            if (output.remaining() == 0) {
+                sent += ConnectionMemory.MESSAGE_BYTES;
+                dropped += output.keptBytes();
+            }
         }
-        pending -= length;
-        connection.writer.unread(-length);
+        count(-length, -dropped);
         credit -= length;
-        int before = UNSENT.getAndAdd(this, -length);
-        if (before >= readyBytes && before - length < readyBytes && events != null) {
+        int before = UNSENT.getAndAdd(this, -sent);
+        if (before >= readyBytes && before - sent < readyBytes && events != null) {
             events.onReady();
         }
     }
@@ -447,9 +479,14 @@ final class Http2Stream implements CallTransport, WebExchange {
     private void close() {
         over = true;
         var unused = use(0);
-        connection.writer.unread(-pending);
-        pending = 0;
         held = null;
+        discardOutput();
+    }
+
+    /** Drops the output, and all that follows. Does not notify the call. */
+    void discardOutput() {
+        ending = true;
+        count(-pending, -keptBytes);
         for (; first != null; first = first.next) {
             first.release();
         }

@@ -7,11 +7,18 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.Backing;
+import org.kvorum.http.call.ConnectionMemory;
 
-/** A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. */
+/**
+ * A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. It keeps all
+ * its content until the last byte is written.
+ */
 final class OutboundItem {
     private static final int NONE = -1;
     private static final int PREFIX_BYTES = 5;
+
+    /** Content is copied if more of its array is unused than this, plus an eighth of its length. */
+    private static final int UNUSED_BYTES_MAX = 256;
 
     final Http2Stream stream;
     private final Bytes content;
@@ -25,6 +32,7 @@ final class OutboundItem {
     private final @Nullable StatusCode code;
     private final String text;
     private int written;
+    private int bufferBytes;
 
     /** The unwritten content instead of the other two; {@code null} if there is none, or it is released. */
     private @Nullable ByteBuf buffer;
@@ -42,13 +50,20 @@ final class OutboundItem {
             @Nullable StatusCode code,
             String text) {
         this.stream = stream;
-        this.content = content;
-        this.rest = rest;
+        this.content = trimmed(content);
+        this.rest = trimmed(rest);
         this.prefixBytes = messageLength == NONE ? 0 : PREFIX_BYTES;
         this.messageLength = messageLength;
         this.gzip = gzip;
         this.code = code;
         this.text = text;
+    }
+
+    /** Producers wait for memory by the length of a message, so it must not keep much more. */
+    private static Bytes trimmed(Bytes part) {
+        return Backing.array(part).length - part.length() > UNUSED_BYTES_MAX + part.length() / 8
+                ? part.compact()
+                : part;
     }
 
     static OutboundItem message(Http2Stream stream, Bytes head, Bytes rest) {
@@ -72,6 +87,8 @@ final class OutboundItem {
     static OutboundItem part(Http2Stream stream, ByteBuf content) {
         var part = part(stream, Bytes.EMPTY);
         part.buffer = content;
+        // The pool of direct buffers has its own limit.
+        part.bufferBytes = content.isDirect() ? content.readableBytes() : content.capacity();
         return part;
     }
 
@@ -82,6 +99,14 @@ final class OutboundItem {
     /** Returns how many bytes of content are not written yet. */
     int remaining() {
         return buffer == null ? prefixBytes + content.length() + rest.length() - written : buffer.readableBytes();
+    }
+
+    /** Returns how much memory this keeps alive. Content that other streams share counts for each of them. */
+    long keptBytes() {
+        return (long) ConnectionMemory.MESSAGE_BYTES
+                + bufferBytes
+                + Backing.array(content).length
+                + Backing.array(rest).length;
     }
 
     /** Discards the content that is not written yet. */

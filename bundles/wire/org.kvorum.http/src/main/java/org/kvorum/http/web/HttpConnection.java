@@ -350,10 +350,8 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
             }
         }
 
-        private void send(ChannelHandlerContext from, Object part, int bytes) {
-            inOrder(() -> from.writeAndFlush(part)
-                    .addListener(written -> memory.useForResponses(-bytes))
-                    .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE));
+        private void send(ChannelHandlerContext from, Object part) {
+            inOrder(() -> from.writeAndFlush(part).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE));
         }
 
         @Override
@@ -363,20 +361,13 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
                 var unused = ctx.write(next, ctx.voidPromise());
                 return;
             }
-            // The peer port has no budget for responses.
-            int bytes = next instanceof HttpContent part && memory.loop() != null
-                    ? part.content().readableBytes()
-                    : 0;
             var raw = encoder;
-            if (!memory.useForResponses(bytes)) {
-                ReferenceCountUtil.release(next);
-                abort();
-            } else if (raw != null && chunkBytes > 0 && next instanceof HttpContent part) {
+            if (raw != null && chunkBytes > 0 && next instanceof HttpContent part) {
                 var content = part.content();
                 chunkBytes -= content.readableBytes();
-                send(raw, chunkBytes > 0 ? content : Unpooled.wrappedBuffer(content, ascii("\r\n")), bytes);
+                send(raw, chunkBytes > 0 ? content : Unpooled.wrappedBuffer(content, ascii("\r\n")));
             } else {
-                send(ctx, next, bytes);
+                send(ctx, next);
             }
         }
 

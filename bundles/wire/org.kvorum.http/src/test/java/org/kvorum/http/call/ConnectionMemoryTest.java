@@ -3,7 +3,10 @@ package org.kvorum.http.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +55,7 @@ final class ConnectionMemoryTest {
         }
 
         assertThat(memory.account().use(10_000)).isTrue();
-        assertThat(greedy.useForResponses(500_000)).isTrue();
+        assertThat(greedy.useForResponses(500_000, false)).isTrue();
         assertThat(greedy.use(16_000)).isFalse();
         assertThat(greedy.useForFrame(0, 16_000)).isTrue();
         assertThat(greedy.useForFrame(16_000, 100_000)).isFalse();
@@ -73,7 +76,7 @@ final class ConnectionMemoryTest {
                 .isTrue();
         var stalled = Stream.generate(() -> withUnread(MIB / 6)).limit(8).toList();
         nanos += TimeUnit.SECONDS.toNanos(4);
-        memory.account(slow).useForResponses(-1_000);
+        memory.account(slow).useForResponses(-1_000, true);
         assertThat(healthy.admits(Long.MAX_VALUE)).isFalse();
         assertThat(stalled).allMatch(ConnectionMemoryTest::isOpen);
 
@@ -108,6 +111,44 @@ final class ConnectionMemoryTest {
         }
     }
 
+    /** Less than the high water mark, so the channel reports nothing. */
+    @Test
+    void aShortBacklogOfTheChannelCountsUntilTheSocketTakesIt() {
+        var connection = withUnread(0);
+        var socket = new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext ctx) {}
+        };
+        connection.pipeline().addFirst(socket);
+        var first = connection.pipeline().context(socket);
+        long idle = pool.used();
+        for (int i = 0; i < 200; i++) {
+            var unused = connection.writeAndFlush(Unpooled.wrappedBuffer(new byte[10]));
+        }
+        assertThat(connection.isWritable()).isTrue();
+        assertThat(pool.used() - idle).isGreaterThan(200L * ConnectionMemory.MESSAGE_BYTES);
+
+        first.flush();
+        connection.advanceTimeBy(1, TimeUnit.SECONDS);
+        connection.runPendingTasks();
+        assertThat(pool.used()).isLessThan(2 * idle);
+        connection.finishAndReleaseAll();
+    }
+
+    @Test
+    void theQueueOfTheEventLoopsHasACeiling() {
+        var connection = withUnread(0);
+        var account = memory.account(connection);
+        int queued = 0;
+        for (; account.canQueue(MIB) && queued < 100; queued++) {
+            account.queue(MIB);
+        }
+        assertThat(queued).isEqualTo(10);
+        assertThat(account.canQueue(100)).isTrue();
+        connection.runPendingTasks();
+        assertThat(account.canQueue(MIB)).isTrue();
+    }
+
     @Test
     void responsesCountBeforeTheirEventLoopHasThem() {
         var connection = withUnread(0);
@@ -134,12 +175,12 @@ final class ConnectionMemoryTest {
         var slow = withUnread(3 * MIB);
         var stalled = withUnread(3 * MIB);
         var fast = withUnread(MIB);
-        memory.account(slow).useForResponses(-1_000);
+        memory.account(slow).useForResponses(-1_000, true);
 
-        assertThat(memory.account(stalled).useForResponses(2 * MIB)).isFalse();
-        assertThat(memory.account(fast).useForResponses(7 * MIB)).isFalse();
+        assertThat(memory.account(stalled).useForResponses(2 * MIB, false)).isFalse();
+        assertThat(memory.account(fast).useForResponses(7 * MIB, false)).isFalse();
         assertThat(isOpen(stalled)).isTrue();
-        assertThat(memory.account(fast).useForResponses(2 * MIB)).isTrue();
+        assertThat(memory.account(fast).useForResponses(2 * MIB, false)).isTrue();
 
         assertThat(isOpen(stalled)).isFalse();
         assertThat(isOpen(slow)).isTrue();
@@ -153,7 +194,7 @@ final class ConnectionMemoryTest {
         assertThat(memory.account().use(2 * MIB)).isFalse();
 
         nanos += TimeUnit.SECONDS.toNanos(6);
-        memory.account(slow).useForResponses(-1_000);
+        memory.account(slow).useForResponses(-1_000, true);
         assertThat(memory.account().use(100_000)).isTrue();
         assertThat(isOpen(stalled)).isTrue();
         assertThat(memory.account().use(2 * MIB)).isTrue();
@@ -168,7 +209,7 @@ final class ConnectionMemoryTest {
             for (int i = 0; i < 12; i++) {
                 var reader = memory.account(new EmbeddedChannel());
                 reader.trust();
-                reader.useForResponses(bytes);
+                reader.useForResponses(bytes, false);
 
                 var small = new EmbeddedChannel();
                 assertThat(memory.account(small).use(1_000)).isTrue();
@@ -182,7 +223,7 @@ final class ConnectionMemoryTest {
     private EmbeddedChannel withUnread(int bytes) {
         var connection = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
         memory.account(connection).trust();
-        assertThat(memory.account(connection).useForResponses(bytes)).isTrue();
+        assertThat(memory.account(connection).useForResponses(bytes, false)).isTrue();
         return connection;
     }
 

@@ -4,6 +4,9 @@ package org.kvorum.http.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -311,6 +314,49 @@ final class Http2ConnectionTest {
 
         assertThat(slow.frames()).containsExactly("leave after 1 for 11 the client does not read its responses");
         assertThat(call(0).events).containsExactly("cancel");
+    }
+
+    /** The messages are slices of a long array, and the client takes all but the last byte of the first one. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 2_000, 300_000})
+    void chargesAMessageWhatItKeepsUntilItIsDropped(int bytes) throws Exception {
+        var pool = new MemoryBudget.Pool(1L << 30);
+        var slow = client(Client.LIMITS, new ConnectionMemory(pool, new ServerErrors(""), () -> 0));
+        slow.number(Frames.WINDOW_UPDATE, 0, 1 << 30);
+        slow.setting(Frames.SETTING_WINDOW_BYTES, bytes + 4);
+        slow.open(1, NONE);
+        int count = 1 + 100_000 / bytes;
+        var array = Bytes.wrap(new byte[4 << 20]);
+        for (int i = 0; i < count; i++) {
+            call(0).exchange.send(Bytes.EMPTY, array.slice(0, bytes));
+        }
+        slow.channel.runPendingTasks();
+        long kept = count * (bytes + (long) ConnectionMemory.MESSAGE_BYTES);
+        assertThat(pool.used()).isBetween(kept, kept + 16_000);
+        assertThat(call(0).exchange.isReady()).isEqualTo(count == 1);
+
+        slow.number(Frames.WINDOW_UPDATE, 1, 1 << 20);
+        assertThat(pool.used()).isLessThan(16_000);
+        assertThat(call(0).exchange.isReady()).isTrue();
+    }
+
+    /** TLS delays the end of a connection, until the client has read its last message. */
+    @Test
+    void dropsTheOutputOfAConnectionThatIsBeingClosed() throws Exception {
+        var slow = client(
+                Client.LIMITS, new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors(""), () -> 0));
+        slow.channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void close(ChannelHandlerContext ctx, ChannelPromise promise) {}
+        });
+        slow.setting(Frames.SETTING_WINDOW_BYTES, 0);
+        slow.open(1, NONE);
+        for (int i = 0; i < 2; i++) {
+            var content = Unpooled.wrappedBuffer(new byte[2 << 20]);
+            call(0).exchange.send(List.of(content));
+            slow.channel.runPendingTasks();
+            assertThat(content.refCnt()).isZero();
+        }
     }
 
     @Test

@@ -42,7 +42,10 @@ final class HttpConnectionTest {
     @Test
     void closesAConnectionWhoseUnreadResponseExceedsTheBudget() {
         for (boolean reads : List.of(true, false)) {
-            var client = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
+            var client = new EmbeddedChannel();
+            var account = memory.account(client);
+            // In place of the socket.
+            client.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
                 @Override
                 public void flush(ChannelHandlerContext ctx) {
                     if (reads) {
@@ -57,7 +60,7 @@ final class HttpConnectionTest {
                                 exchanges.add(exchange);
                                 return HttpBody.IGNORED;
                             },
-                            memory.account(client)));
+                            account));
             client.writeInbound(
                     new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/"),
                     LastHttpContent.EMPTY_LAST_CONTENT);
