@@ -73,7 +73,11 @@ final class StateAssembly {
         hub = resources.track(parts.watches()
                 .open(store, watchOptions, environment, runtime.loops().watch()));
         quota = new Quota(
-                backend, options::quotaBytes, new HeapUse(memory), () -> store.revision() == store.compactRevision());
+                backend,
+                options::quotaBytes,
+                new HeapUse(memory),
+                () -> store.revision() == store.compactRevision(),
+                () -> store.keys() == 0);
         space = resources.track(new SpaceMonitor(runtime, quota, store));
         times = new RequestTimes(
                 LoggerFactory.getLogger(RequestTimes.class),

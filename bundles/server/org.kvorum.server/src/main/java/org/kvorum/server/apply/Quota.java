@@ -19,8 +19,10 @@ import org.kvorum.server.settings.HeapUse;
  * @param bytesMax returns the current limit in bytes; negative for no limit
  * @param heap the heap use of the data and its limit
  * @param compacted returns whether the current revision is compacted
+ * @param empty returns whether no key exists
  */
-public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap, BooleanSupplier compacted) {
+public record Quota(
+        Backend backend, LongSupplier bytesMax, HeapUse heap, BooleanSupplier compacted, BooleanSupplier empty) {
     /** The cost of a key in addition to its bytes. */
     private static final long KEY_OVERHEAD_BYTES = 256;
 
@@ -36,10 +38,14 @@ public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap, Boolea
 
     /**
      * A compaction keeps the keys that its own revision has deleted. If these fill the heap, only a new revision lets
-     * the next compaction free them.
+     * the next compaction free them. A client can repeat that, so it may take only a part of the reserve. Beyond that,
+     * a deletion must create the revision. Only an empty store has nothing to delete, and no key of an earlier round.
      */
     private boolean enablesCompaction(Command command, long cost) {
-        return command instanceof PutRequest && cost <= SMALL_BYTES && compacted.getAsBoolean();
+        return command instanceof PutRequest
+                && cost <= SMALL_BYTES
+                && compacted.getAsBoolean()
+                && (heap.isNearLimit() || empty.getAsBoolean());
     }
 
     /** Returns a message for operators: which limit is reached, and how to continue. */

@@ -75,7 +75,7 @@ final class OfflineMachine implements AutoCloseable {
                 parts.memberships().open(backend, Integer.MAX_VALUE),
                 new Alarms(backend, metrics),
                 parts.auths().with(List::of).open(backend, defaults.auth(), environment));
-        var noQuota = new Quota(backend, () -> -1, new HeapUse(environment.memory()), () -> false);
+        var noQuota = new Quota(backend, () -> -1, new HeapUse(environment.memory()), () -> false, () -> false);
         // This loop only gets timers, which never run.
         var timers = new InlineLoop();
         applier = new Applier(

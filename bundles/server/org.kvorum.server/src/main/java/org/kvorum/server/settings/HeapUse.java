@@ -14,6 +14,11 @@ public record HeapUse(MemoryBudget memory) {
         return bytes() < limit();
     }
 
+    /** Returns whether the data exceeds its limit by less than an eighth of the reserve. */
+    public boolean isNearLimit() {
+        return bytes() < limit() + memory.bytes(Share.RESERVE) / 8;
+    }
+
     public long bytes() {
         return memory.dataBytes();
     }

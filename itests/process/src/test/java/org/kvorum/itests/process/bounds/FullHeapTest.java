@@ -2,6 +2,7 @@
 package org.kvorum.itests.process.bounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -23,6 +25,7 @@ import org.kvorum.proto.etcdserverpb.CompactionRequest;
 import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
 import org.kvorum.proto.etcdserverpb.LeaseRevokeRequest;
 import org.kvorum.proto.etcdserverpb.MemberAddRequest;
+import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.proto.etcdserverpb.TxnRequest;
 
 /**
@@ -95,6 +98,34 @@ final class FullHeapTest {
         return Search.draw(tests, test -> 1);
     }
 
+    /** A small put after a compaction is an exception to the limit. A client can repeat it. */
+    @Test
+    void putsAfterCompactionsDoNotFillTheReserve(@TempDir Path directory) throws IOException {
+        run(directory, "bbolt", new Operation("rounds", (fixture, unused) -> {
+            fill(fixture, Part.KEYS, ByteString.copyFrom(new byte[30_000]));
+            var suffix = ByteString.copyFrom(new byte[3700]);
+            assertThatThrownBy(() -> {
+                        // Their keys would take a quarter of the reserve.
+                        for (int round = 0; round < 3000; round++) {
+                            compactAndDisarm(fixture, fixture.revision(), false);
+                            var key = key(-1 - round).concat(suffix);
+                            fixture.call(ApiMethod.PUT, PutRequest.newBuilder().setKey(key));
+                        }
+                    })
+                    .hasMessageContaining("database space exceeded");
+            fixture.crash();
+            fixture.call(
+                    ApiMethod.DELETE_RANGE,
+                    DeleteRangeRequest.newBuilder()
+                            .setKey(ByteString.copyFrom(new byte[1]))
+                            .setRangeEnd(ByteString.copyFrom(new byte[1])));
+            compactAndDisarm(fixture, fixture.revision(), true);
+            fixture.probe();
+            compactAndDisarm(fixture, fixture.revision(), true);
+            return "";
+        }));
+    }
+
     private static void run(Path directory, String engine, Operation operation) throws IOException {
         var oneKey = new Data(Shape.LARGE, 1, 1);
         try (var fixture =
@@ -148,7 +179,7 @@ final class FullHeapTest {
         fixture.await("the snapshot", () -> Fixture.count(ports[0]) == 0);
         assertThat(learner.log()).anyMatch(line -> line.contains("applying snapshot"));
 
-        compactAndDisarm(fixture, revision);
+        compactAndDisarm(fixture, revision, true);
         return count + " keys";
     }
 
@@ -161,17 +192,17 @@ final class FullHeapTest {
         fixture.crash();
         assertThat(Fixture.count(fixture.port())).isZero();
         // As in etcd, a compaction keeps the keys that its own revision has deleted.
-        compactAndDisarm(fixture, fixture.revision());
+        compactAndDisarm(fixture, fixture.revision(), true);
         fixture.probe();
-        compactAndDisarm(fixture, fixture.revision());
+        compactAndDisarm(fixture, fixture.revision(), true);
         fixture.probe();
         return count + " keys";
     }
 
-    private static void compactAndDisarm(Fixture fixture, long revision) throws IOException {
+    private static void compactAndDisarm(Fixture fixture, long revision, boolean waits) throws IOException {
         fixture.call(
                 ApiMethod.COMPACT,
-                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true));
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(waits));
         for (var alarm : AlarmResponse.parseFrom(fixture.call(ApiMethod.ALARM, AlarmRequest.newBuilder()))
                 .getAlarmsList()) {
             fixture.call(
