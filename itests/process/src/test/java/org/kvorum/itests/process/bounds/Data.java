@@ -2,6 +2,7 @@
 package org.kvorum.itests.process.bounds;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,15 +91,15 @@ final class Data {
                 }
                 number++;
             }
-            send(client, request);
+            send(client, ApiMethod.TXN, request);
         }
     }
 
     /** Obeys backpressure: a member refuses large requests while other clients hold its memory. */
-    private static void send(Grpc client, TxnRequest.Builder request) throws IOException {
+    static void send(Grpc client, ApiMethod method, Message.Builder request) throws IOException {
         for (int waited = 0; ; waited += 100) {
             try {
-                client.call(ApiMethod.TXN, request);
+                client.call(method, request);
                 return;
             } catch (Responses.Refusal e) {
                 if (!String.valueOf(e.getMessage()).contains("too many requests")

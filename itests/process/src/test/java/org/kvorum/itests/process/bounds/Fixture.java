@@ -51,7 +51,7 @@ final class Fixture implements AutoCloseable {
     private final Data data;
     private final List<String> commonFlags =
             new ArrayList<>(List.of("--unsafe-no-fsync", "--console-web", "--quota-backend-bytes=8000000000"));
-    /** For clients, peers, the proxy and the step counter. */
+    /** For clients, peers, the proxy and the agent. */
     private final int[] ports = FreePorts.of(4);
 
     private final Map<String, MemberProcess> processes = new LinkedHashMap<>();
@@ -59,6 +59,7 @@ final class Fixture implements AutoCloseable {
     private String javaOptions = JAVA_OPTIONS;
     private Map<String, String> variables = Map.of("KVORUM_JAVA_OPTS", JAVA_OPTIONS);
     private boolean countsSteps;
+    private boolean measuresHeap;
     private boolean reusable;
     private long steps;
     private Duration elapsed = Duration.ZERO;
@@ -88,7 +89,27 @@ final class Fixture implements AutoCloseable {
                 "no",
                 "KVORUM_JAVA_OPTS",
                 // By default, the first pass of Xodus' cleaner comes after ten seconds, during some case.
-                JAVA_OPTIONS + " -Dexodus.gc.startIn=0 " + StepsAgent.option(directory, ports[3]));
+                JAVA_OPTIONS + " -Dexodus.gc.startIn=0 " + StepsAgent.option(StepsAgent.class, directory, ports[3]));
+    }
+
+    /** Starts the member with {@link HeapAgent} from now on, and keeps it after a case that has changed something. */
+    void measureHeap() throws IOException {
+        measuresHeap = true;
+        variables = Map.of(
+                "KVORUM_ARCHIVE",
+                "no",
+                "KVORUM_JAVA_OPTS",
+                // By default, a full collection may leave some garbage.
+                javaOptions + " -XX:MarkSweepDeadRatio=0 " + StepsAgent.option(HeapAgent.class, directory, ports[3]));
+    }
+
+    /** Returns the Unix domain socket of a member whose heap is measured. */
+    Path socket() {
+        return directory.resolve("run/socket");
+    }
+
+    HeapAgent.Sample heap() throws IOException {
+        return HeapAgent.read(ports[3]);
     }
 
     /** Returns the member's steps in the last case. */
@@ -121,7 +142,7 @@ final class Fixture implements AutoCloseable {
             probe();
             requireAlive();
             assertThat(errors()).noneMatch(line -> line.matches(".*OutOf\\w*MemoryError.*"));
-            reusable &= status(port()).getRaftIndex() - probes.get() == entries;
+            reusable &= measuresHeap || status(port()).getRaftIndex() - probes.get() == entries;
             return outcome;
         } catch (Exception | AssertionError e) {
             reusable = false;
@@ -189,7 +210,7 @@ final class Fixture implements AutoCloseable {
         flags.addAll(List.of(
                 "--name=" + name,
                 "--data-dir=data",
-                "--listen-client-urls=" + url(clientPort),
+                "--listen-client-urls=" + url(clientPort) + (measuresHeap ? ",unix://" + socket() : ""),
                 "--advertise-client-urls=" + url(clientPort),
                 "--listen-peer-urls=" + url(peerPort),
                 "--initial-advertise-peer-urls=" + url(advertisedPort)));

@@ -85,9 +85,7 @@ final class Grpc implements Responses {
         sent = 0;
         ended = false;
         error = "";
-        // HPACK: POST and http from the static table, then literal values for :authority, :path and content-type.
-        var path = "/" + method.path();
-        var headers = "\203\206\1\11localhost\4" + (char) path.length() + path + "\17\20\20application/grpc";
+        var headers = headers("/" + method.path(), "application/grpc");
         header(headers.length(), Frames.HEADERS, Http2Flags.END_HEADERS, stream);
         out.writeBytes(headers);
         var message = new byte[5 + request.getSerializedSize()];
@@ -108,6 +106,11 @@ final class Grpc implements Responses {
             connectionWindow -= length;
         }
         out.flush();
+    }
+
+    /** Returns HPACK: POST and http from the static table, then literal values for :authority, :path and the type. */
+    static String headers(String path, String type) {
+        return "\203\206\1\11localhost\4" + (char) path.length() + path + "\17\20" + (char) type.length() + type;
     }
 
     @Override

@@ -71,7 +71,7 @@ final class Search {
         return List.of(shuffled(groups, 1).get(Math.floorMod(SEED, groups.size())));
     }
 
-    private static Group drawCases(Group group) {
+    static Group drawCases(Group group) {
         return DRAWN == 0
                 ? group
                 : new Group(

@@ -27,21 +27,21 @@ import org.objectweb.asm.ClassReader;
 public final class StepsAgent implements ClassFileTransformer {
     private StepsAgent() {}
 
-    /** Writes the agent's jar to the directory, and returns the option for the JVM. */
-    static String option(Path directory, int port) throws IOException {
+    /** Writes the jar of this or another agent to the directory, and returns the option for the JVM. */
+    static String option(Class<?> agent, Path directory, int port) throws IOException {
         var manifest = new Manifest();
         var attributes = manifest.getMainAttributes();
         attributes.putValue("Manifest-Version", "1.0");
-        attributes.putValue("Premain-Class", StepsAgent.class.getName());
+        attributes.putValue("Premain-Class", agent.getName());
         attributes.putValue(
                 "Class-Path",
-                Stream.of(StepsAgent.class, Steps.class, ClassReader.class)
+                Stream.of(agent, Steps.class, ClassReader.class)
                         .map(type -> type.getProtectionDomain()
                                 .getCodeSource()
                                 .getLocation()
                                 .toString())
                         .collect(Collectors.joining(" ")));
-        var jar = directory.resolve("steps.jar");
+        var jar = directory.resolve("agent.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
         return "-javaagent:" + jar + "=" + port;
     }
