@@ -134,6 +134,10 @@ final class WatchProxy {
                     response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
             var whole = Protobuf.encode(response.toBuilder().clearWatchId().build());
             for (var watch : List.copyOf(watches)) {
+                if (!watches.contains(watch)) {
+                    // A message for another watch has ended their stream.
+                    continue;
+                }
                 if (!watch.stream.responses.isReady(whole.length())) {
                     watch.next = Math.max(watch.next, next);
                     watches.remove(watch);

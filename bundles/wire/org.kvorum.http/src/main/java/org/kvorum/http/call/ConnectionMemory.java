@@ -135,7 +135,9 @@ public final class ConnectionMemory {
 
     private boolean take(long bytes, boolean untrusted, boolean small, long limit, @Nullable Account responder) {
         long max = all.bytesMax();
-        if (untrusted && !untrustedPool.take(bytes, small ? max / 2 : max / 4)) {
+        // Idle connections must not keep a client from reading a response that needs no credentials, such as metrics.
+        long untrustedLimit = small ? max / 2 : responder == null ? max / 4 : max / 16 * 9;
+        if (untrusted && !untrustedPool.take(bytes, untrustedLimit)) {
             if (!small) {
                 return false;
             }
@@ -148,7 +150,7 @@ public final class ConnectionMemory {
             }
         }
         // The evicted connections release their memory asynchronously, on their event loops.
-        boolean taken = all.take(bytes, limit) || (evict(bytes, responder) && all.take(bytes, limit + max / 4));
+        boolean taken = all.take(bytes, limit) || (evict(bytes, untrusted ? null : responder) && all.take(bytes, limit + max / 4));
         if (!taken && small && unreadBytes.get() > SMALL_BYTES) {
             // Unread responses can take all of the above before their clients count as stalled.
             taken = all.take(bytes, max + max / 4 + max / 16);
@@ -455,7 +457,7 @@ public final class ConnectionMemory {
             if (next > taken) {
                 boolean small = next <= SMALL_BYTES;
                 long limit = small || answers ? all.bytesMax() : largeLimit();
-                if (!take(next + spare - taken, untrusted, small, limit, answers && !untrusted ? this : null)) {
+                if (!take(next + spare - taken, untrusted, small, limit, answers ? this : null)) {
                     return false;
                 }
                 beyond |= answers && all.used() > largeLimit();

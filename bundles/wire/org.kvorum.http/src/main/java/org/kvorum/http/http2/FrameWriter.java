@@ -163,6 +163,11 @@ final class FrameWriter {
         }
     }
 
+    /** Returns whether this is the event loop, and {@link #out} has no frames of another connection. Any thread. */
+    boolean canWriteNow() {
+        return connection.isReading() || (connection.context().executor().inEventLoop() && out.length() == 0);
+    }
+
     /** Like {@link #takeSubmitted}, also between two requests. */
     void takeSubmittedNow() {
         List<OutboundItem> taken;
@@ -345,6 +350,10 @@ final class FrameWriter {
         write();
         if (flushNeeded) {
             flushNeeded = false;
+            if (pendingChange < 0 && keptChange <= 0) {
+                // The channel charges next what the streams have written. First record that the client has read.
+                var unused = charge();
+            }
             connection.context().flush();
         }
     }

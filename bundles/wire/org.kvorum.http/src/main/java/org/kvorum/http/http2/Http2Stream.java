@@ -224,7 +224,7 @@ final class Http2Stream implements CallTransport, WebExchange {
         if (bytes <= ConnectionMemory.CALL_BYTES) {
             return;
         }
-        if (memory().isQueueLong() && connection.context().executor().inEventLoop()) {
+        if (memory().isQueueLong() && connection.writer.canWriteNow()) {
             connection.writer.takeSubmittedNow();
         } else {
             memory().queue(bytes);

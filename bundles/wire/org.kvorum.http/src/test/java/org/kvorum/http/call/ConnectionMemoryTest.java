@@ -111,6 +111,16 @@ final class ConnectionMemoryTest {
         }
     }
 
+    @Test
+    void idleConnectionsLeaveMemoryForAResponseWithoutCredentials() {
+        while (pool.used() < 4 * MIB - 10_000) {
+            memory.account(new EmbeddedChannel());
+        }
+        var scraper = memory.account(new EmbeddedChannel());
+        assertThat(scraper.useForResponses(300_000, false)).isTrue();
+        assertThat(scraper.useForResponses(300_000, false)).isFalse();
+    }
+
     /** Less than the high water mark, so the channel reports nothing. */
     @Test
     void aShortBacklogOfTheChannelCountsUntilTheSocketTakesIt() {
