@@ -25,7 +25,6 @@ final class SettingsDump {
             fields.put(millis.flag(), GoDuration.format(Duration.ofMillis(settings.get(millis))));
         }
         fields.put(Setting.QUOTA_BACKEND_BYTES.flag(), settings.quotaBytes());
-        fields.put(Setting.V2_DEPRECATION.flag(), Setting.V2_DEPRECATION.byDefault());
         return fields;
     }
 

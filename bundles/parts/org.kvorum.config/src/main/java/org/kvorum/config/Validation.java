@@ -207,11 +207,13 @@ final class Validation {
             notices.add(
                     Notice.warn("--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8", Map.of()));
         }
-        if (given.containsKey(Setting.V2_DEPRECATION.flag())) {
+        var v2Stage = given.get(Setting.V2_DEPRECATION.flag());
+        if (v2Stage != null) {
+            var effect = v2Stage.equals("write-only-skip-check")
+                    ? "With write-only-skip-check, any keys of the v2 store are discarded."
+                    : "The default value is enforced, ignoring user input.";
             notices.add(Notice.warn(
-                    "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced,"
-                            + " ignoring user input.",
-                    Map.of("hint", "write-only-skip-check is not ignored: it discards v2 keys")));
+                    "--v2-deprecation is deprecated and scheduled for removal in v3.8. " + effect, Map.of()));
         }
         var gone = Setting.all().stream()
                 .filter(setting -> setting.group() == Setting.Group.REMOVED && given.containsKey(setting.flag()))

@@ -138,6 +138,22 @@ class SettingsTest {
                         "ignoring flags that are no longer supported{flags=[--v]}");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "write-only-skip-check,write-only-skip-check,keys of the v2 store are discarded.{}",
+        "gone,write-only,ignoring user input.{}"
+    })
+    void theLogShowsTheEffectOfV2Deprecation(String given, String effective, String warning) {
+        var flag = "--v2-deprecation=" + given;
+
+        assertThat(new SettingsReader(new FakeHost(Map.of())).dump(settings(flag)))
+                .containsEntry("v2-deprecation", effective);
+        assertThat(warnings(read(Map.of(), "--data-dir=d", flag)))
+                .singleElement()
+                .asString()
+                .endsWith(warning);
+    }
+
     @Test
     void theDumpIsTypedAndContainsNoSecrets() {
         var reader = new SettingsReader(new FakeHost(Map.of()));
