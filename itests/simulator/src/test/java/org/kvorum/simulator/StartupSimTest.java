@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
 
@@ -141,6 +144,36 @@ final class StartupSimTest {
         });
     }
 
+    /** The old cluster may also have a member that the flags do not list, such as a replacement. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void oldQuorumDoesNotStopARestoredAndForcedMember(boolean autoRepair, boolean grown) throws IOException {
+        cluster = new ScriptedCluster(scenario(3, autoRepair), Sabotage.NONE, "--backup-to=" + SimTarget.URL);
+        if (grown) {
+            add();
+        }
+        put("first");
+        run(LONG);
+        machines.addAll(cluster.machines());
+        machines.forEach(cluster::kill);
+        machines.forEach(machine -> machine.setCorrupt(true));
+        var m1 = machines.get(0);
+        m1.setFiles(Map.of());
+        try (var backup = m1.readBackup()) {
+            m1.restore(backup, backup.plan(new RecoveryTarget.Latest(), ""));
+        }
+        m1.setOwnFlags("--force-new-cluster");
+        assertThat(m1.start()).isEmpty();
+        put("second");
+
+        machines.stream().skip(1).forEach(machine -> assertThat(machine.start()).isEmpty());
+        run(LONG.multipliedBy(2));
+
+        assertThat(cluster.members().stream().filter(KvorumMember::isLeader)).hasSize(2);
+        assertThat(m1.files()).doesNotContainKey(FINDING);
+        assertThat(m1.member().orElseThrow().keys().count()).isEqualTo(2);
+    }
+
     private Machine add() {
         var added = cluster.addLearner();
         assertThat(added.start()).isEmpty();
@@ -151,10 +184,9 @@ final class StartupSimTest {
         return added;
     }
 
-    /** Returns m1. m2 is the leader, and there is one key. */
-    private Machine grow(boolean autoRepair) {
-        var scenario = Mixture.faults()
-                .and(Scenario.MEMBERS, 1)
+    private static Scenario scenario(int members, boolean autoRepair) {
+        return Mixture.faults()
+                .and(Scenario.MEMBERS, members)
                 .and(Scenario.AUTO_REPAIR, autoRepair)
                 .and(Scenario.DURABLE_ENGINE, true)
                 .and(Scenario.PRE_VOTE, true)
@@ -163,7 +195,11 @@ final class StartupSimTest {
                 .and(Scenario.LATENCY, Duration.ofMillis(2))
                 .and(Scenario.SYNC_TIME, Duration.ofMillis(2))
                 .of(1);
-        cluster = new ScriptedCluster(scenario, Sabotage.NONE);
+    }
+
+    /** Returns m1. m2 is the leader, and there is one key. */
+    private Machine grow(boolean autoRepair) {
+        cluster = new ScriptedCluster(scenario(1, autoRepair), Sabotage.NONE);
         machines.addAll(List.of(cluster.machines().get(0), add(), add()));
         lead(machines.get(1));
         put("first");

@@ -99,7 +99,17 @@ public final class SecondClusterCheck {
     private boolean isRealCluster(PeerObservation peer) {
         var options = runtime.options();
         return isAloneBeside(peer.clusterId(), peer.members().stream().mapToLong(MemberInfo::id))
+                && !wasLeftOnPurpose(peer)
                 && peer.refutes(running(), options.name(), options.get(Setting.INITIAL_ADVERTISE_PEER_URLS));
+    }
+
+    /**
+     * Returns whether an operator has removed members of that cluster here, as {@code --force-new-cluster} does after a
+     * restore. One is enough: a restore does not know the IDs of members that were added or replaced.
+     */
+    private boolean wasLeftOnPurpose(PeerObservation peer) {
+        return peer.clusterId() != clusterId
+                && peer.members().stream().anyMatch(member -> membership.isRemoved(member.id()));
     }
 
     private void yieldTo(PeerObservation peer) {
