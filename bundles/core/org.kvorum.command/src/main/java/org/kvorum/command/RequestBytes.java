@@ -29,6 +29,12 @@ public final class RequestBytes {
     /** It keeps its name as the request, as a prefix, as its own key, and as the key that it watches. */
     private static final int NAME_COPIES = 5;
 
+    /** The objects of a login while it waits for its password check, approximately. */
+    private static final int LOGIN_BYTES = 1024;
+
+    /** It keeps its request, and the decoded text with up to two bytes for each character. */
+    private static final int LOGIN_COPIES = 3;
+
     private long elements;
 
     private RequestBytes() {}
@@ -41,6 +47,9 @@ public final class RequestBytes {
     public static long of(String method, Bytes message) {
         if (method.startsWith("v3lockpb.") || method.startsWith("v3electionpb.")) {
             return WAITER_BYTES + NAME_COPIES * HeapArrays.bytes(Backing.array(message).length);
+        }
+        if (method.equals("etcdserverpb.Auth/Authenticate")) {
+            return LOGIN_BYTES + LOGIN_COPIES * (long) Backing.array(message).length;
         }
         return Backing.array(message).length + ELEMENT_BYTES * elements(method, message);
     }

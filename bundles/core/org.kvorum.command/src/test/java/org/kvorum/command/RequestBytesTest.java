@@ -8,6 +8,14 @@ import org.kvorum.bytes.Bytes;
 
 final class RequestBytesTest {
     @Test
+    void aLoginIsChargedItsPlaceInTheQueueAndItsDecodedText() {
+        assertThat(RequestBytes.of("etcdserverpb.Auth/Authenticate", Bytes.EMPTY))
+                .isGreaterThan(500);
+        assertThat(RequestBytes.of("etcdserverpb.Auth/Authenticate", Bytes.wrap(new byte[10_000])))
+                .isGreaterThan(30_000);
+    }
+
+    @Test
     void onlyARequestThatWaitsIsChargedWholeRegions() {
         var large = Bytes.wrap(new byte[530_000]);
         assertThat(RequestBytes.of("etcdserverpb.KV/Put", large)).isLessThan(540_000);

@@ -2,14 +2,15 @@
 package org.kvorum.server.auth;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
@@ -28,8 +29,8 @@ import org.kvorum.server.runtime.FairQueue;
  * </pre>
  */
 public final class Logins implements AutoCloseable {
-    /** At 50 ms each, later ones would time out. */
-    private static final int WAITING_MAX = 256;
+    /** All clients log in at once after a restart. Their connections are charged for the memory. */
+    private static final int WAITING_MAX = 4096;
 
     private final AuthStore auth;
     private final Supplier<CompletableFuture<Void>> linearizableRead;
@@ -38,6 +39,9 @@ public final class Logins implements AutoCloseable {
 
     /** By host and user name: wrong passwords delay only the logins for the same name from the same host. */
     private final FairQueue<Job<?>> waiting = new FairQueue<>(WAITING_MAX);
+
+    /** Whether the loop has a task that has not begun. */
+    private final AtomicBoolean scheduled = new AtomicBoolean();
 
     private @Nullable EventLoop loop;
     private boolean closed;
@@ -95,7 +99,15 @@ public final class Logins implements AutoCloseable {
                 : run(caller, "", () -> auth.hash(password));
     }
 
-    private record Job<T>(Callable<T> work, CompletableFuture<T> result) {
+    private record Job<T>(@Nullable ClientCall call, Callable<T> work, CompletableFuture<T> result) {
+        boolean isCanceled() {
+            return call != null && call.isCanceled();
+        }
+
+        void fail(ErrorCode error) {
+            result.completeExceptionally(new RequestException(error));
+        }
+
         void run() {
             Futures.complete(result, work);
         }
@@ -106,15 +118,32 @@ public final class Logins implements AutoCloseable {
         if (target == null) {
             return RequestException.failed(ErrorCode.STOPPED);
         }
-        var job = new Job<>(work, new CompletableFuture<>());
+        var job = new Job<>(caller.call(), work, new CompletableFuture<>());
         var refused = waiting.add(caller.call() == null ? "" : caller.call().remoteHost(), username, job);
         if (refused != null) {
-            refused.result().completeExceptionally(new RequestException(ErrorCode.TOO_MANY_REQUESTS));
-        } else {
-            // There is one task for each job that waits.
-            target.execute(() -> Objects.requireNonNull(waiting.poll()).run());
+            refused.fail(ErrorCode.TOO_MANY_REQUESTS);
         }
+        schedule(target);
         return job.result();
+    }
+
+    private void schedule(EventLoop target) {
+        if (!scheduled.getAndSet(true)) {
+            target.execute(this::runNext);
+        }
+    }
+
+    /** Runs one job for each task, so that a stop does not wait for the whole queue. */
+    private void runNext() {
+        scheduled.set(false);
+        // The memory of a call is counted only for a short time after its client has left.
+        waiting.removeAll(Job::isCanceled).forEach(job -> job.fail(ErrorCode.REQUEST_CANCELED));
+        var target = loop();
+        var job = waiting.poll();
+        if (target != null && job != null) {
+            schedule(target);
+            job.run();
+        }
     }
 
     private synchronized @Nullable EventLoop loop() {

@@ -2,12 +2,15 @@
 package org.kvorum.server.runtime;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,18 @@ public final class FairQueue<T> {
         groups.values().removeIf(Map::isEmpty);
         waiting--;
         return refused;
+    }
+
+    /** Removes and returns the items that match. */
+    public synchronized List<T> removeAll(Predicate<T> filter) {
+        var removed = new ArrayList<T>();
+        for (var owners : groups.values()) {
+            owners.values().forEach(items -> items.removeIf(item -> filter.test(item) && removed.add(item)));
+            owners.values().removeIf(Deque::isEmpty);
+        }
+        groups.values().removeIf(Map::isEmpty);
+        waiting -= removed.size();
+        return removed;
     }
 
     /** Removes the next item; {@code null} if none waits. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.watch.WatchCreate;
@@ -297,6 +300,73 @@ final class AuthTest {
         var again = cluster.restart(name);
         await(() -> again.users().auth().users().equals(List.of("root")));
         assertThat(again.users().auth().isEnabled()).isTrue();
+    }
+
+    /** Starts a member, and blocks the thread of its logins until the result is completed. */
+    private CompletableFuture<Void> beginWithBlockedLogins() throws Exception {
+        cluster.with("bcrypt-cost", "4");
+        begin("m");
+        var blocked = new CompletableFuture<Void>();
+        var release = new CompletableFuture<Void>();
+        var test = Thread.currentThread();
+        while (!blocked.isDone()) {
+            // The action runs on this thread instead if the login has failed already.
+            var ended = login("nobody", Caller.process()).whenComplete((token, failure) -> {
+                if (!Thread.currentThread().equals(test)) {
+                    blocked.complete(null);
+                    release.join();
+                }
+            });
+            await(() -> ended.isDone() || blocked.isDone());
+        }
+        return release;
+    }
+
+    private CompletableFuture<String> login(String name, Caller caller) {
+        return cluster.member("m").users().authenticate(name, name, caller);
+    }
+
+    @Test
+    void thousandsOfLoginsWait() throws Exception {
+        var release = beginWithBlockedLogins();
+        var logins = Stream.generate(() -> login("alice", Caller.process()))
+                .limit(400)
+                .toList();
+        var flood = Stream.generate(() -> login("nobody", Caller.process()))
+                .limit(4000)
+                .toList();
+        try {
+            await(() -> flood.stream().filter(CompletableFuture::isDone).count() >= 4400 - 4096);
+        } finally {
+            release.complete(null);
+        }
+
+        for (var login : logins) {
+            assertThat(get(login)).isNotEmpty();
+        }
+        assertThat(flood.stream()
+                        .map(login -> login.exceptionally(Throwable::getMessage).join()))
+                .filteredOn(error -> error.contains("too many requests"))
+                .hasSize(4400 - 4096);
+    }
+
+    /** The connections count the memory of such a login for a limited time only. */
+    @Test
+    void aLoginLeavesTheQueueWhenItsClientHasLeft() throws Exception {
+        var release = beginWithBlockedLogins();
+        var call = new ClientCall(ApiMethod.AUTHENTICATE.path(), false, "", () -> "");
+        var first = login("nobody", Caller.process());
+        var abandoned = login("nobody", Caller.process().in(call));
+        var droppedEarlier = first.handle((token, failure) -> abandoned.isDone());
+        call.cancel();
+        try {
+            get(cluster.member("m").linearizableRead());
+        } finally {
+            release.complete(null);
+        }
+
+        assertRefused(ErrorCode.REQUEST_CANCELED, abandoned);
+        assertThat(get(droppedEarlier)).isTrue();
     }
 
     @Test
