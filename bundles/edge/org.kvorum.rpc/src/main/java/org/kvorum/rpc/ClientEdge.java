@@ -65,6 +65,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     private final HttpServer server;
     private final SlowCalls slowCalls;
     private final LocalChannel localChannel;
+    private volatile boolean stopping;
 
     /**
      * Opens the edge. The caller closes the loops.
@@ -192,6 +193,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
 
     @Override
     public void close() {
+        stopping = true;
+        server.drain();
         endCalls();
         server.close();
         closeThreads();
@@ -200,7 +203,6 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     private void endCalls() {
         localChannel.close();
         gate.close();
-        methods.abortStreams(MemberGate.ERRORS.stopped());
     }
 
     private void closeThreads() {
@@ -224,7 +226,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 new ClusterService(member),
                 new MaintenanceService(member),
                 new InspectionService(member, environment.clock(), settings.get(Setting.MAX_LEARNERS)),
-                new AuthService(member),
+                new AuthService(member, () -> stopping),
                 new HealthService(() -> member.fault().isEmpty(), loop));
     }
 }

@@ -119,7 +119,7 @@ final class LastResponsesTest {
         return frames.toByteArray();
     }
 
-    private static void awaitRefusal(int port) {
+    static void awaitRefusal(int port) {
         Await.every(1).until(() -> {
             try (var probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 assertThat(probe.isConnected()).isTrue();

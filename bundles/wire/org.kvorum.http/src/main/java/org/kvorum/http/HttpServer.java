@@ -146,6 +146,15 @@ public final class HttpServer implements AutoCloseable {
         };
     }
 
+    /**
+     * Stops accepting connections, and then sends GOAWAY. Current calls continue. Call this before streams are ended,
+     * so that their clients do not retry at this server.
+     */
+    public void drain() {
+        open.forEach(listener -> listener.stopAccepting(GRACE_MILLIS));
+        open.forEach(listener -> listener.goAway(GRACE_MILLIS));
+    }
+
     /** Closes all listeners and their connections. Responses that are being sent have half a second to arrive. */
     @Override
     public void close() {

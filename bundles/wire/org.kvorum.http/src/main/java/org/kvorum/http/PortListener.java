@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
@@ -14,6 +15,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.HashSet;
 import java.util.function.Supplier;
 import org.kvorum.http.http2.Http2Connection;
 import org.kvorum.http.http2.SocketReads;
@@ -73,12 +75,30 @@ final class PortListener {
         return server.localAddress();
     }
 
+    /** Stops accepting connections. Idempotent. */
+    void stopAccepting(long graceMillis) {
+        server.close().awaitUninterruptibly(graceMillis);
+    }
+
+    /** Sends GOAWAY on all HTTP/2 connections, and waits until it precedes any later output. Idempotent. */
+    void goAway(long graceMillis) {
+        var loops = new HashSet<EventLoop>();
+        for (var connection : connections) {
+            var grpc = connection.pipeline().get(Http2Connection.class);
+            if (grpc != null) {
+                grpc.shutDown();
+                loops.add(connection.eventLoop());
+            }
+        }
+        loops.forEach(loop -> loop.submit(() -> {}).awaitUninterruptibly(graceMillis));
+    }
+
     /**
      * Stops accepting connections, closes idle ones, and closes the others after a grace period. Returns when all are
      * closed.
      */
     void close(long graceMillis) {
-        server.close().awaitUninterruptibly(graceMillis);
+        stopAccepting(graceMillis);
         for (var connection : connections) {
             var grpc = connection.pipeline().get(Http2Connection.class);
             if (grpc == null) {

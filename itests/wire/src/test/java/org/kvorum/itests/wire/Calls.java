@@ -60,7 +60,7 @@ final class Calls {
                 new LeaseService(member, random),
                 new ClusterService(member),
                 new MaintenanceService(member),
-                new AuthService(member),
+                new AuthService(member, () -> false),
                 new HealthService(() -> true, recorder(EventLoop.class)),
                 new LockService(member, environment),
                 new ElectionService(member, environment));

@@ -76,6 +76,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private final Metrics.Counter streamFailures;
     private final Map<String, CounterSeries> unaryByVersion = new ConcurrentHashMap<>();
     private final Map<String, CounterSeries> streamsByVersion = new ConcurrentHashMap<>();
+    private final Set<Interceptor.Stream> streams = ConcurrentHashMap.newKeySet();
     private final Set<Interceptor.Stream> leaderStreams = Collections.synchronizedSet(new LinkedHashSet<>());
     private final EventLoop loop;
     private final Duration electionTimeout;
@@ -293,6 +294,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
         if (refusal != null) {
             throw refusal;
         }
+        streams.add(stream);
         if (wantsLeader(context)) {
             leaderStreams.add(stream);
         }
@@ -300,12 +302,15 @@ public final class MemberGate implements Interceptor, AutoCloseable {
 
     @Override
     public void streamClosed(Interceptor.Stream stream) {
+        streams.remove(stream);
         leaderStreams.remove(stream);
     }
 
+    /** Ends the calls that wait, and all streams, also those of the gateway. */
     @Override
     public void close() {
         releaseEarlyCalls();
+        streams.forEach(stream -> stream.abort(ERRORS.stopped()));
         loop.execute(() -> {
             if (monitor != null) {
                 monitor.cancel();

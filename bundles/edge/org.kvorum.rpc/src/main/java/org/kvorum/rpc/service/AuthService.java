@@ -5,13 +5,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
@@ -40,9 +43,16 @@ import org.kvorum.proto.etcdserverpb.AuthenticateResponse;
 public final class AuthService extends MemberRpcService {
     private static final int NAME_BYTES = 32;
 
-    /** Creates the service. */
-    public AuthService(KvorumMember member) {
+    private final BooleanSupplier stopping;
+
+    /**
+     * Creates the service.
+     *
+     * @param stopping returns whether the client ports are being closed
+     */
+    public AuthService(KvorumMember member, BooleanSupplier stopping) {
         super("etcdserverpb.Auth", member);
+        this.stopping = stopping;
     }
 
     @Override
@@ -85,9 +95,18 @@ public final class AuthService extends MemberRpcService {
                                 WireReader.findText(AuthenticateRequest.PASSWORD_FIELD_NUMBER, message),
                                 context.caller()),
                 reply,
-                token -> begin(2 * NAME_BYTES)
-                        .string(AuthenticateResponse.TOKEN_FIELD_NUMBER, token)
-                        .toBytes());
+                this::loggedIn);
+    }
+
+    /** A member forgets its simple tokens when it stops, and the client would use this one after the restart. */
+    private Bytes loggedIn(String token) {
+        if (stopping.getAsBoolean()) {
+            // Not ErrorCode.STOPPED: the Go client ends a watch if its login fails with one of etcd's messages.
+            throw new RpcException(StatusCode.UNAVAILABLE, "etcdserver: server is stopping");
+        }
+        return begin(2 * NAME_BYTES)
+                .string(AuthenticateResponse.TOKEN_FIELD_NUMBER, token)
+                .toBytes();
     }
 
     // ------------------------------------------------------------ changes

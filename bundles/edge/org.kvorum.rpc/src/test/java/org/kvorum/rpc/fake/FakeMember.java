@@ -105,6 +105,13 @@ public final class FakeMember
     private @Nullable Command lastProposed;
     private volatile BiFunction<RangeRequest, List<Bytes>, List<Bytes>> pairsRead = (request, pairs) -> pairs;
     private volatile boolean refusing;
+    private volatile CompletableFuture<String> login =
+            CompletableFuture.failedFuture(new RequestException(ErrorCode.AUTH_NOT_ENABLED));
+
+    /** Sets the result of each login. */
+    public void onLogin(CompletableFuture<String> result) {
+        login = result;
+    }
 
     /** Replaces the pairs of each read. */
     public void onRead(BiFunction<RangeRequest, List<Bytes>, List<Bytes>> change) {
@@ -357,7 +364,7 @@ public final class FakeMember
 
     @Override
     public CompletableFuture<String> authenticate(String username, String password, Caller caller) {
-        return CompletableFuture.failedFuture(new RequestException(ErrorCode.AUTH_NOT_ENABLED));
+        return login;
     }
 
     @Override

@@ -255,9 +255,11 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     /** A framework that stops may stop the bundle of a part before this one. */
     private boolean isEnding() {
-        if (closing) {
-            return true;
-        }
+        return closing || isStopping(context);
+    }
+
+    /** Returns whether the whole framework stops. */
+    static boolean isStopping(BundleContext context) {
         var framework = context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION);
         return framework != null && framework.getState() == Bundle.STOPPING;
     }

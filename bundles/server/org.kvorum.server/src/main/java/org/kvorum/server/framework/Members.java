@@ -109,6 +109,10 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
     }
 
     void dropWatches(WatchHubFactory watches) {
+        if (MemberRun.isStopping(context)) {
+            // Otherwise, streams would end while the client ports are open, and clients would retry there.
+            settings.close();
+        }
         this.watches.drop(watches);
     }
 

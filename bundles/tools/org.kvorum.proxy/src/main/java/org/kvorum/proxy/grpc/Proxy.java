@@ -134,6 +134,7 @@ final class Proxy implements AutoCloseable {
         var listening = new HttpServer(bindings, settings.options(), environment, metrics, loops);
         parts.push(listening::close);
         parts.push(() -> methods.abortStreams(settings.options().errors().stopped()));
+        parts.push(listening::drain);
         return listening;
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.cli.CommandFailure;
+import org.kvorum.itests.support.RawStreams;
 import org.kvorum.proto.etcdserverpb.AuthEnableRequest;
 import org.kvorum.proto.etcdserverpb.AuthGrpc;
 import org.kvorum.proto.etcdserverpb.AuthUserAddRequest;
@@ -46,6 +47,17 @@ final class ProxyTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void streamsEndAfterGoAway() throws Exception {
+        try (var cluster = new ProxyFixture(directory, 1)) {
+            var proxy = cluster.proxy();
+            try (var streams = new RawStreams("127.0.0.1", ProxyFixture.port(proxy))) {
+                proxy.close();
+                assertThat(streams.ending()).startsWith("GOAWAY");
+            }
+        }
+    }
 
     @Test
     void forwardsCallsOfAllKinds() throws Exception {
