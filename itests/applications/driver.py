@@ -6,6 +6,7 @@ import signal
 import sys
 import time
 import traceback
+from functools import partial
 from pathlib import Path
 
 import libraries
@@ -13,20 +14,28 @@ import programs
 from cluster import Cluster, Processes
 
 # The heap in a container of 512 MiB. Some thresholds depend on the memory budget.
-SMALL_HEAP = "-Xmx322m"
+SMALL_HEAP = {"java_options": "-Xmx322m"}
+# TLS, client certificates, and JWT instead of simple tokens
+SECURE = {"secure": True}
 
-# the function, its clients, and the JVM options of the members
+restart_single = partial(libraries.restart, single=True)
+
+# the function, its clients, and the options of the cluster
 SCENARIOS = {
-    "lease": (libraries.lease, libraries.ADAPTERS, ""),
-    "lock": (libraries.lock, libraries.ADAPTERS, ""),
-    "sizes": (libraries.sizes, libraries.ADAPTERS, ""),
-    "burst": (libraries.burst, libraries.ADAPTERS, ""),
-    "resume": (libraries.resume, libraries.ADAPTERS, ""),
-    "deletion": (libraries.deletion, libraries.ADAPTERS, ""),
+    "lease": (libraries.lease, libraries.ADAPTERS, {}),
+    "lock": (libraries.lock, libraries.ADAPTERS, {}),
+    "sizes": (libraries.sizes, libraries.ADAPTERS, {}),
+    "burst": (libraries.burst, libraries.ADAPTERS, {}),
+    "resume": (libraries.resume, libraries.ADAPTERS, {}),
+    "deletion": (libraries.deletion, libraries.ADAPTERS, {}),
     "deletion-512m": (libraries.deletion, libraries.ADAPTERS, SMALL_HEAP),
     "neighbour-512m": (libraries.neighbour, libraries.ADAPTERS, SMALL_HEAP),
-    "restart": (libraries.restart, libraries.ADAPTERS, ""),
-    "faults": (programs.faults, programs.PROGRAMS, ""),
+    "restart": (libraries.restart, libraries.ADAPTERS, {}),
+    "restart-single": (restart_single, libraries.BALANCING, {}),
+    "restart-single-password": (libraries.with_password(restart_single), libraries.LOGGING_IN_AGAIN, {}),
+    "restart-password": (libraries.with_password(libraries.restart), libraries.WITH_PASSWORD, SECURE),
+    "restart-certificate": (libraries.with_certificate(libraries.restart), libraries.ADAPTERS, SECURE),
+    "faults": (programs.faults, programs.PROGRAMS, {}),
 }
 
 
@@ -34,6 +43,7 @@ class Case(Processes):
     def __init__(self, logs, cluster, scenario, client):
         super().__init__(logs / scenario / client)
         self.cluster, self.client, self.prefix = cluster, client, f"/{scenario}/{client}/"
+        self.credentials = {}  # the variables for the adapters
 
 
 def run(cases, program, logs):
@@ -45,7 +55,7 @@ def run(cases, program, logs):
         if options != reusable_with:
             if cluster:
                 cluster.close()
-            cluster = Cluster(logs, program, options)
+            cluster = Cluster(logs, program, **options)
         with Case(logs, cluster, scenario, client) as case:
             try:
                 if not cluster.members:

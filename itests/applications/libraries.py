@@ -11,6 +11,9 @@ An adapter gets the URLs of members as arguments. It reads one command per line,
     connect -                         only Go: later commands use a new connection
 
 A watch prints "event REVISION PUT|DELETE KEY VALUE PREVIOUS", and "interrupted TEXT" for an error.
+
+With the variable PASSWORD, an adapter logs in as root. With CERTIFICATE, it uses TLS with the files CERTIFICATE.crt and
+CERTIFICATE.key, and trusts the file CA.
 """
 
 import os
@@ -18,12 +21,13 @@ import random
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
 from itertools import batched
 from queue import Empty, Queue
 from subprocess import PIPE
 from threading import Thread
 
-from cluster import TIMEOUT, URLS, encode, http, kill, until
+from cluster import PASSWORD, TIMEOUT, URLS, encode, kill, until
 
 ADAPTERS = {
     "go": ["go/adapter"],
@@ -33,7 +37,11 @@ ADAPTERS = {
     "node-etcd3": ["node", "node/adapter.js"],
 }
 # These use all members, and resume watches and keep-alives. The others use only the first member.
-BALANCING = {"go", "jetcd", "node-etcd3"}
+BALANCING = ["go", "jetcd", "node-etcd3"]
+# These can log in. python-etcd3 needs TLS for that.
+WITH_PASSWORD = [*BALANCING, "python-etcd3"]
+# These log in again for a watch, so they can use simple tokens, which end with their member.
+LOGGING_IN_AGAIN = ["go", "jetcd"]
 # The others refuse a message of more than 4 MiB, also from etcd.
 UNLIMITED = {"go", "etcd3gw"}
 
@@ -55,9 +63,10 @@ THRESHOLDS = [
 class Client:
     """The process of an adapter."""
 
-    def __init__(self, case, library=None, urls=URLS):
-        library = library or case.client
-        self.process = case.spawn(library, ADAPTERS[library] + urls, stdin=PIPE, stdout=PIPE, text=True)
+    def __init__(self, case, library=None, urls=None):
+        library, self.cluster = library or case.client, case.cluster
+        command, variables = ADAPTERS[library] + (urls or case.cluster.urls), os.environ | case.credentials
+        self.process = case.spawn(library, command, stdin=PIPE, stdout=PIPE, text=True, env=variables)
         self.responses, self.events = Queue(), Queue()
         self.seconds_per_event = 0
         self.revision = 0
@@ -86,15 +95,15 @@ class Client:
 
     def watch(self, prefix, revision=0, previous=False):
         # A linearizable read through each member, so that none of them sends earlier writes as events.
-        for url in URLS:
-            http("POST", url + "/v3/kv/range", {"key": encode(prefix)})
+        for member in range(3):
+            self.cluster.call("kv/range", member, key=encode(prefix))
         self("watch", prefix, revision, int(previous))
         return self
 
     def event(self, what, may_reconnect=False):
-        kind, deadline = None, time.monotonic() + TIMEOUT
+        kind, text, deadline = None, "", time.monotonic() + TIMEOUT
         while kind is None or (kind == "interrupted" and may_reconnect and time.monotonic() < deadline):
-            kind, text = take(self.events, f"event {what}")
+            kind, text = take(self.events, f"event {what}" + (text and f' after "{text}"'))
         assert kind == "event", f"the watch failed before {what}: {kind}: {text}"
         revision, *event = text.split(" ")
         assert int(revision) >= self.revision, f"revision {revision} came after {self.revision}"
@@ -242,11 +251,35 @@ def neighbour(case):
     return note
 
 
-def restart(case):
-    """During a rolling restart, a put may fail. No acknowledged put is lost, and the watcher gets each event once."""
+def with_password(scenario):
+    def run(case):
+        case.credentials = {"PASSWORD": PASSWORD} | case.cluster.certificate("anonymous")
+        with case.cluster.authentication():
+            return scenario(case)
+
+    return run
+
+
+def with_certificate(scenario):
+    """The certificate names the user. The gateway, which etcd3gw uses, does not support that."""
+
+    def run(case):
+        case.credentials = case.cluster.certificate("root")
+        with nullcontext() if case.client == "etcd3gw" else case.cluster.authentication():
+            return scenario(case)
+
+    return run
+
+
+def restart(case, single=False):
+    """During a rolling restart, a put may fail. No acknowledged put is lost, and the watcher gets each event once.
+
+    With single, the clients know only the first member, which restarts three times.
+    """
     cluster, prefix, leased = case.cluster, case.prefix + "keys/", case.prefix + "leased"
     balancing = case.client in BALANCING
-    writer, watcher = Client(case), Client(case).watch(prefix)
+    urls = cluster.urls[:1] if single else cluster.urls
+    writer, watcher = Client(case, urls=urls), Client(case, urls=urls).watch(prefix)
     acknowledged, errors, seen = [], [], Counter()
 
     def put():
@@ -274,10 +307,18 @@ def restart(case):
         while acknowledged[-1] not in seen:
             seen[watcher.event(f"PUT {acknowledged[-1]}", may_reconnect=True)[1]] += 1
 
+    def stop_and_start(member):
+        cluster.stop(member)
+        cluster.start(member)
+
     settle()
     if balancing:
-        writer("lease", leased, 30)
+        writer("lease", leased, 60 if single else 30)
     for member in range(3):
+        if single:
+            put_during(stop_and_start, 0)  # a put may wait until the member is back
+            settle()
+            continue
         disconnected = member == 0 and not balancing
         put_during(cluster.stop, member)
         if disconnected:

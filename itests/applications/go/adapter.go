@@ -6,6 +6,8 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"os"
 	"strconv"
@@ -33,7 +35,16 @@ func main() {
 }
 
 func connect() {
-	client = must(etcd.NewFromURLs(os.Args[1:]))
+	config := etcd.Config{Endpoints: os.Args[1:]}
+	if password := os.Getenv("PASSWORD"); password != "" {
+		config.Username, config.Password = "root", password
+	}
+	if name := os.Getenv("CERTIFICATE"); name != "" {
+		own := must(tls.LoadX509KeyPair(name+".crt", name+".key"))
+		config.TLS = &tls.Config{Certificates: []tls.Certificate{own}, RootCAs: x509.NewCertPool()}
+		config.TLS.RootCAs.AppendCertsFromPEM(must(os.ReadFile(os.Getenv("CA"))))
+	}
+	client = must(etcd.New(config))
 }
 
 func must[T any](value T, err error) T {
@@ -68,7 +79,12 @@ func run(command, key string, arguments []string) {
 		}
 		go report(client.Watch(ctx, key, options...))
 	case "lease":
-		session = must(concurrency.NewSession(client, concurrency.WithTTL(must(strconv.Atoi(arguments[0])))))
+		id := must(client.Grant(ctx, must(strconv.ParseInt(arguments[0], 10, 64)))).ID
+		// The client gives up a lease if a restart delays its first keep-alive by five seconds.
+		first, cancel := context.WithCancel(ctx)
+		defer cancel()
+		<-must(client.KeepAlive(first, id))
+		session = must(concurrency.NewSession(client, concurrency.WithLease(id)))
 		must(client.Put(ctx, key, key, etcd.WithLease(session.Lease())))
 	case "revoke":
 		must(0, session.Close())

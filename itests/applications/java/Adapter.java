@@ -11,6 +11,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.InputStreamReader;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +24,17 @@ public final class Adapter {
     private static ByteSequence lock;
 
     public static void main(String[] endpoints) throws Exception {
-        client = Client.builder().endpoints(endpoints).build();
+        var builder = Client.builder().endpoints(endpoints);
+        var password = System.getenv("PASSWORD");
+        if (password != null) {
+            builder.user(ByteSequence.from("root", UTF_8)).password(ByteSequence.from(password, UTF_8));
+        }
+        var name = System.getenv("CERTIFICATE");
+        if (name != null) {
+            builder.authority("localhost").sslContext(tls -> tls.trustManager(new File(System.getenv("CA")))
+                    .keyManager(new File(name + ".crt"), new File(name + ".key")));
+        }
+        client = builder.build();
         var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line; (line = input.readLine()) != null; ) {
             try {

@@ -1,10 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // The adapter for etcd3. libraries.py describes the commands.
+const { readFileSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Etcd3, EtcdLockFailedError } = require('etcd3');
 
-const client = new Etcd3({ hosts: process.argv.slice(2) });
+const { PASSWORD, CA, CERTIFICATE } = process.env;
+const client = new Etcd3({
+  hosts: process.argv.slice(2),
+  auth: PASSWORD && { username: 'root', password: PASSWORD },
+  credentials: CERTIFICATE && {
+    rootCertificate: readFileSync(CA),
+    certChain: readFileSync(`${CERTIFICATE}.crt`),
+    privateKey: readFileSync(`${CERTIFICATE}.key`),
+  },
+});
 const report = kind => error => console.log(kind, String(error).replaceAll('\n', ' '));
 let lease, lock;
 

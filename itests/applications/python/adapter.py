@@ -3,6 +3,7 @@
 
 import base64
 import importlib
+import os
 import sys
 import threading
 import time
@@ -10,7 +11,13 @@ from urllib.parse import urlsplit
 
 name, url = sys.argv[1], urlsplit(sys.argv[2])
 library = importlib.import_module(name)
-client = library.client(url.hostname, url.port)
+settings = {"protocol": url.scheme} if name == "etcd3gw" else {}
+if password := os.getenv("PASSWORD"):
+    settings |= {"user": "root", "password": password}
+if own := os.getenv("CERTIFICATE"):
+    settings |= {"ca_cert": os.environ["CA"], "cert_cert": own + ".crt", "cert_key": own + ".key"}
+    os.environ["REQUESTS_CA_BUNDLE"] = settings["ca_cert"]  # if set, it overrides ca_cert
+client = library.client(url.hostname, url.port, **settings)
 output = threading.Lock()
 
 
