@@ -60,7 +60,8 @@ public final class StoreDirectory {
 
     private static void write(Path directory, Path marker, String mark) throws IOException {
         var making = directory.resolve(MARKER_IN_MAKING);
-        Files.writeString(making, mark);
+        Files.deleteIfExists(making);
+        Files.writeString(making, mark, StandardOpenOption.CREATE_NEW);
         try (var file = FileChannel.open(making, StandardOpenOption.WRITE)) {
             file.force(true);
         }

@@ -9,12 +9,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -339,9 +341,43 @@ final class SystemDisk implements Disk {
         }
     }
 
+    /**
+     * Opens a file for writing. Another user must not choose that file with a symbolic link, so such a link is
+     * replaced. Only a link to the database or to a WAL segment must be kept: an earlier user may have moved that data.
+     */
     private static FileChannel openOrCreate(Path file, Set<OpenOption> options) throws IOException {
+        if (!PortableFiles.isPosix(file) || (Files.isSymbolicLink(file) && isOwnLink(file))) {
+            return open(file, options, StandardOpenOption.CREATE);
+        }
+        if (Files.isSymbolicLink(file)) {
+            if ((file.endsWith("db") || file.toString().endsWith(".wal")) && !Files.notExists(file)) {
+                if (!PortableFiles.leadsToItsOwner(file)) {
+                    throw new FileSystemException(
+                            file.toString(),
+                            null,
+                            "it is another user's symbolic link to a file of a different owner; if its target is"
+                                    + " correct, run: chown -h root " + file);
+                }
+                return open(file, options);
+            }
+            LOG.atWarn()
+                    .addKeyValue("path", file.toString())
+                    .addKeyValue("target", Files.readSymbolicLink(file).toString())
+                    .log("removing a symbolic link of another user");
+            Files.delete(file);
+        }
+        return open(file, options, StandardOpenOption.CREATE, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Reads the type and the owner at once, because another user may replace the file at any time. */
+    private static boolean isOwnLink(Path file) throws IOException {
+        var link = Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        return link.isSymbolicLink() && PortableFiles.isRootOrThisUser(link.owner());
+    }
+
+    private static FileChannel open(Path file, Set<OpenOption> options, OpenOption... more) throws IOException {
         Set<OpenOption> all = new HashSet<>(options);
-        all.add(StandardOpenOption.CREATE);
+        all.addAll(List.of(more));
         return FileChannel.open(file, all, PortableFiles.privateFile(file));
     }
 

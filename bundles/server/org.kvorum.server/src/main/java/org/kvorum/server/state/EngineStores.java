@@ -2,7 +2,7 @@
 package org.kvorum.server.state;
 
 import java.io.IOException;
-import java.nio.file.NotDirectoryException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -315,15 +315,14 @@ public final class EngineStores {
 
     /** Deletes a file, or a directory with all its contents. */
     public static void deleteRecursively(Disk disk, Path path) throws IOException {
-        List<String> children;
         try {
-            children = disk.list(path);
-        } catch (NotDirectoryException e) {
-            children = List.of();
+            // First, because listing would follow a symbolic link.
+            disk.delete(path);
+        } catch (DirectoryNotEmptyException e) {
+            for (var child : disk.list(path)) {
+                deleteRecursively(disk, path.resolve(child));
+            }
+            disk.delete(path);
         }
-        for (var child : children) {
-            deleteRecursively(disk, path.resolve(child));
-        }
-        disk.delete(path);
     }
 }
