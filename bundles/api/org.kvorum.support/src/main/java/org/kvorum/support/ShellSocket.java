@@ -9,13 +9,20 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Optional;
 import org.kvorum.text.PortableFiles;
 
 /**
- * The Unix socket of a member's shell. It has no authentication of its own: only the member's user can enter its
- * directory.
+ * The Unix socket of a member's shell. Both ends check the user at the other end, because other users may be able to
+ * replace any directory in its path.
  */
 public final class ShellSocket {
     /** The path of the socket below the data directory. */
@@ -23,6 +30,9 @@ public final class ShellSocket {
 
     /** The longest address that Linux and macOS accept. */
     private static final int ADDRESS_BYTES_MAX = 103;
+
+    private static final int OTHERS_WRITE = 0x02;
+    private static final int STICKY = 0x200;
 
     private ShellSocket() {}
 
@@ -40,16 +50,19 @@ public final class ShellSocket {
         if (!PortableFiles.isPosix(socket)) {
             throw new IOException("cannot protect " + socket + " without POSIX permissions; do not use --shell-socket");
         }
-        var directory = Files.createDirectories(socket.getParent(), PortableFiles.privateDirectory(socket));
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        if (Files.exists(socket)) {
-            try {
-                connect(dataDirectory).close();
-                throw new IOException("another process listens on " + socket);
-            } catch (ConnectException stale) {
-                Files.delete(socket);
-            }
+        var directory = socket.getParent();
+        if (Files.isSymbolicLink(directory) && PortableFiles.isForeign(directory)) {
+            Files.delete(directory);
         }
+        Files.createDirectories(directory, PortableFiles.privateDirectory(socket));
+        if (!Files.isSymbolicLink(directory) && !PortableFiles.isForeign(directory)) {
+            Files.getFileAttributeView(directory, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setPermissions(PosixFilePermissions.fromString("rwx------"));
+        }
+        if (Files.exists(socket) && !PortableFiles.isForeign(socket) && isListening(socket)) {
+            throw new IOException("another process listens on " + socket);
+        }
+        Files.deleteIfExists(socket);
         return open(socket, address -> {
             var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             try {
@@ -62,9 +75,89 @@ public final class ShellSocket {
         });
     }
 
-    /** Opens a blocking connection. */
+    private static boolean isListening(Path socket) throws IOException {
+        try {
+            open(socket, SocketChannel::open).close();
+            return true;
+        } catch (ConnectException stale) {
+            return false;
+        }
+    }
+
+    /** Returns whether the client of an accepted connection is root or the user of this process. */
+    public static boolean admits(SocketChannel connection) throws IOException {
+        var client = peer(connection);
+        return client.isEmpty() || PortableFiles.isRootOrThisUser(client.get());
+    }
+
+    /**
+     * Opens a blocking connection.
+     *
+     * @throws UntrustedException if the process that listens may only pose as a member
+     */
     public static SocketChannel connect(Path dataDirectory) throws IOException {
-        return open(dataDirectory.resolve(PATH).toAbsolutePath(), SocketChannel::open);
+        var socket = dataDirectory.resolve(PATH).toAbsolutePath();
+        var connection = open(socket, SocketChannel::open);
+        try {
+            var server = peer(connection);
+            if (server.isPresent()
+                    && !PortableFiles.isRootOrThisUser(server.get())
+                    && !isAssigned(dataDirectory.toAbsolutePath(), server.get())) {
+                throw new UntrustedException(server.get().getName());
+            }
+            return connection;
+        } catch (IOException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    /** The socket belongs to a user who could have put it there without being the member's user. */
+    public static final class UntrustedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private UntrustedException(String user) {
+            super("the user " + user + " listens there, but does not own the data directory, or any user could have"
+                    + " created it; if the member runs as " + user + ", run this as that user");
+        }
+    }
+
+    /** Returns whether a data directory was given to a user or to a group, so that not just anybody can have put it. */
+    private static boolean isAssigned(Path data, UserPrincipal user) throws IOException {
+        var real = data.toRealPath();
+        for (var path : List.of(data, real)) {
+            for (var entry = path; entry.getParent() != null; entry = entry.getParent()) {
+                int parent = (Integer) Files.getAttribute(entry.getParent(), "unix:mode");
+                if ((parent & OTHERS_WRITE) != 0 && ((parent & STICKY) == 0 || PortableFiles.isForeign(entry))) {
+                    return false;
+                }
+            }
+        }
+        var directory = Files.readAttributes(real, PosixFileAttributes.class);
+        var member = Files.readAttributes(real.resolve("member"), PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        return directory.owner().equals(user)
+                || (directory.permissions().contains(PosixFilePermission.GROUP_WRITE)
+                        && !directory.permissions().contains(PosixFilePermission.OTHERS_WRITE)
+                        && member.group().equals(directory.group())
+                        && member.owner().equals(user));
+    }
+
+    /**
+     * Returns the user at the other end, unless the system cannot tell. It uses reflection, because not every OSGi
+     * framework exports the package {@code jdk.net}.
+     */
+    private static Optional<UserPrincipal> peer(SocketChannel connection) throws IOException {
+        for (var option : connection.supportedOptions()) {
+            if (option.name().equals("SO_PEERCRED")) {
+                try {
+                    return Optional.of(
+                            (UserPrincipal) option.type().getMethod("user").invoke(connection.getOption(option)));
+                } catch (ReflectiveOperationException e) {
+                    throw new IOException("cannot determine the user at the other end", e);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Reaches a path that is too long for an address through a temporary symbolic link. */

@@ -16,6 +16,7 @@ import org.kvorum.api.env.Origin;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.shell.ShellChannel;
 import org.kvorum.cli.shell.ShellChannel.FrameType;
+import org.kvorum.support.ShellSocket;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -87,7 +88,9 @@ public final class RemoteShell {
 
     private void serve(SocketChannel connection, boolean admitted) {
         try (var channel = new ShellChannel(connection)) {
-            if (!admitted) {
+            if (!ShellSocket.admits(connection)) {
+                channel.send(FrameType.DONE, 1, Bytes.utf8("only root and the member's user may open its shell"));
+            } else if (!admitted) {
                 channel.send(
                         FrameType.DONE,
                         1,

@@ -92,6 +92,10 @@ public final class ShellCommand {
                 call.values().isGiven("data-dir") ? Path.of(call.values().text("data-dir")) : LocalShells.only();
         try {
             return ShellSocket.connect(directory);
+        } catch (ShellSocket.UntrustedException e) {
+            throw new CommandFailure(
+                    CommandFailure.BAD_CONNECTION,
+                    "refusing to use " + directory.resolve(ShellSocket.PATH) + ": " + e.getMessage());
         } catch (IOException e) {
             var reason = String.valueOf(e.getMessage());
             throw new CommandFailure(
