@@ -25,6 +25,7 @@ import org.kvorum.launcher.framework.LifecycleListener;
 import org.kvorum.launcher.framework.OsgiContainer;
 import org.kvorum.launcher.framework.StopSignal;
 import org.kvorum.launcher.plugins.Plugins;
+import org.kvorum.launcher.trust.OpenDataDirectory;
 import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.launcher.warmup.TrainingRun;
 import org.kvorum.settings.Setting;
@@ -214,13 +215,14 @@ public final class Main {
         run.notices().forEach(Main::log);
         log(new Notice(Notice.Level.INFO, "starting an etcd server", VersionText.fields(reader.dump(config))));
         ClientPorts.unavailable(config).ifPresent(error -> refuse("failed to listen for clients", error));
-        refuseNewerFormat(new DataFormat(config.ownDirectory()));
         warnIfReadableByOthers(Path.of(config.get(Setting.DATA_DIR)));
         warnIfMemoryIsShort(Runtime.getRuntime().maxMemory());
         try {
             var home = home();
             boolean isolated = config.get(Setting.ISOLATE_BUNDLES) || Boolean.getBoolean("kvorum.isolated");
             var trust = new TrustedPaths(home);
+            OpenDataDirectory.protect(config, trust);
+            refuseNewerFormat(new DataFormat(config.ownDirectory()));
             // a training run must not load the operator's plugins
             var plugins =
                     listener instanceof TrainingRun ? new Plugins(List.of(), trust) : Plugins.of(home, config, trust);

@@ -14,6 +14,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A directory for the framework's state. Members that run at the same time from one distribution use different slots.
@@ -21,6 +23,11 @@ import org.kvorum.text.PortableFiles;
  * a slot was written by the same distribution, so it can be reused.
  */
 final class CacheSlot implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheSlot.class);
+
+    /** Writable even in a container with a read-only file system, but often mounted with {@code noexec}. */
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
     private static final int SLOTS = 64;
     private static final String COMPLETE = "complete";
 
@@ -66,20 +73,44 @@ final class CacheSlot implements AutoCloseable {
         try {
             return acquire(cache);
         } catch (IOException e) {
-            var parent = Path.of(System.getProperty("java.io.tmpdir"));
-            if (trust.whyUnsafeForNewFiles(parent).isPresent()) {
-                return acquireInData(fallback, trust);
+            var slot = acquireTemporary(Path.of(System.getProperty("java.io.tmpdir")), trust);
+            if (slot != null) {
+                return slot;
             }
-            Path temporary;
-            try {
-                temporary = Files.createTempDirectory(parent, "kvorum");
-            } catch (IOException readOnly) {
-                return acquireInData(fallback, trust);
+            // Create it first, so that no other user can do that after the check.
+            var own = fallback.toAbsolutePath().getParent();
+            if (!Files.isDirectory(own)) {
+                Files.createDirectories(own, PortableFiles.privateDirectory(own));
             }
-            var slot = acquire(temporary);
-            slot.temporary = temporary;
-            return slot;
+            var unsafe = trust.forData().whyUnsafe(own);
+            if (unsafe.isPresent()) {
+                slot = acquireTemporary(SHARED_MEMORY, trust);
+                LOG.atWarn()
+                        .addKeyValue("reason", unsafe.get())
+                        .addKeyValue("hint", "mount a writable /tmp, or set KVORUM_CACHE_DIR")
+                        .log(
+                                slot == null
+                                        ? "the cache is in the data directory, where other users can replace its code"
+                                        : "the cache is in /dev/shm, because other users can modify the data directory;"
+                                                + " native libraries may fail to load from there");
+            }
+            return slot == null ? acquireInData(fallback, trust) : slot;
         }
+    }
+
+    private static @Nullable CacheSlot acquireTemporary(Path parent, TrustedPaths trust) throws IOException {
+        if (trust.whyUnsafeForNewFiles(parent).isPresent()) {
+            return null;
+        }
+        Path temporary;
+        try {
+            temporary = Files.createTempDirectory(parent, "kvorum");
+        } catch (IOException readOnly) {
+            return null;
+        }
+        var slot = acquire(temporary);
+        slot.temporary = temporary;
+        return slot;
     }
 
     /**

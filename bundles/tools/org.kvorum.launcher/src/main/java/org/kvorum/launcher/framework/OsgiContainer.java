@@ -178,6 +178,7 @@ public final class OsgiContainer {
             whileNotReady = () -> platform.start(context, jar -> location(jar, connector));
         }
         context.addBundleListener((SynchronousBundleListener) event -> changed(event, slot));
+        context.addBundleListener((SynchronousBundleListener) platform::chooseStore);
         LOG.debug("framework initialized");
         var bundles = installed(context, slot, connector);
         plugins.forget(context);

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.launcher.trust.OpenDataDirectory;
 import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
@@ -25,6 +26,7 @@ import org.kvorum.support.ShellSocket;
 import org.kvorum.text.PortableFiles;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -81,6 +83,9 @@ final class Platform {
 
     private volatile boolean watched;
 
+    /** Replaces a store of configurations that other users can modify. */
+    private volatile Path temporaryStore = Path.of("");
+
     private volatile @Nullable ServerSocketChannel shellSocket;
     private @Nullable ServiceRegistration<?> shellService;
 
@@ -104,7 +109,7 @@ final class Platform {
                             + " --config-dir or its permissions, and restart the process");
         }
         watched = exists && isSafe(directory);
-        var store = configurationStore().toAbsolutePath();
+        temporaryStore = scratch.resolve("config");
         // without a directory, it would watch "load" in the working directory
         var source = watched ? directory.toAbsolutePath() : scratch.resolve("none");
         var filter = filter(watched ? unsafeFiles(directory) : List.of());
@@ -112,7 +117,6 @@ final class Platform {
         return Map.ofEntries(
                 Map.entry(Constants.FRAMEWORK_BOOTDELEGATION, ConfigurationFiles.SHARED_PACKAGES),
                 Map.entry(Constants.FRAMEWORK_BUNDLE_PARENT, Constants.FRAMEWORK_BUNDLE_PARENT_FRAMEWORK),
-                Map.entry("felix.cm.dir", store.toString()),
                 Map.entry("felix.fileinstall.dir", source.toString()),
                 // by default, each start creates directories with random names, and tries forever if that fails
                 Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
@@ -220,6 +224,37 @@ final class Platform {
         return settings.ownDirectory().resolve("config");
     }
 
+    /**
+     * Chooses the store of Configuration Admin when that bundle starts. A configuration can install code, so other
+     * users must not be able to write one. An earlier check would not do: they could still create a missing directory.
+     */
+    void chooseStore(BundleEvent event) {
+        if (event.getType() != BundleEvent.STARTING
+                || !CONFIGURATION.get(0).equals(event.getBundle().getSymbolicName())) {
+            return;
+        }
+        var store = configurationStore().toAbsolutePath();
+        var rule = trust.forData();
+        var unsafe = rule.whyUnsafeForNewFiles(store);
+        if (unsafe.isEmpty()) {
+            try {
+                // Configuration Admin would let all users read it, and the data directory too if that is still missing.
+                Files.createDirectories(store, PortableFiles.privateDirectory(store));
+            } catch (IOException e) {
+                LOG.atDebug().setCause(e).log("failed to create the directory for configurations");
+            }
+            unsafe = rule.whyTreeIsUnsafe(store);
+        }
+        unsafe.ifPresent(reason -> LOG.atWarn()
+                .addKeyValue("path", store)
+                .addKeyValue("reason", reason)
+                .addKeyValue("hint", OpenDataDirectory.advice(settings))
+                .log("ignoring the stored configurations, because other users can modify them; 'config set' lasts"
+                        + " only until the process exits"));
+        // The framework falls back to system properties.
+        System.setProperty("felix.cm.dir", (unsafe.isEmpty() ? store : temporaryStore).toString());
+    }
+
     /** Cancels a start that is still waiting, and removes the socket. */
     void stop() {
         stopping.countDown();
@@ -320,12 +355,6 @@ final class Platform {
     }
 
     private List<Bundle> install(BundleContext context, Function<Path, String> location) {
-        try {
-            // Configuration Admin would let all users read it, and the data directory too if that is still missing.
-            Files.createDirectories(configurationStore(), PortableFiles.privateDirectory(configurationStore()));
-        } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("failed to create the directory for configurations");
-        }
         var bundles = new ArrayList<Bundle>();
         for (var jar : distribution.platform()) {
             try {
