@@ -47,9 +47,9 @@ class StorageEngineExampleTest {
     @Test
     @Needs(Program.CURL)
     void theExampleStoresAKey() throws IOException, InterruptedException {
-        try (var member = start(page.with("--plugins-dir").replace("/tmp/kvorum", directory.toString()))) {
+        try (var member = start(page.with("--plugins-dir").replace("journal.etcd", directory + "/journal"))) {
             var requests = page.with("curl")
-                    .replace("/tmp/kvorum", directory.toString())
+                    .replace("journal.etcd", directory + "/journal")
                     .replace("http://localhost:2379", member.clientUrl());
             assertThat(checkout.run(requests)).contains("\"value\":\"YmFy\"", " journal\n");
         }
