@@ -21,6 +21,7 @@ import org.kvorum.api.member.MemberHealth;
  * @param failingUrls the connected members whose peer URL does not respond to it; empty for etcd
  * @param faultyLinks its faulty links, by the id of the peer; empty for etcd
  * @param certificates the time until its certificates expire, by port: {@code client} or {@code peer}
+ * @param lacksWatches whether its bundle for watches is not active
  */
 public record Measurements(
         Optional<Duration> syncTime,
@@ -30,7 +31,8 @@ public record Measurements(
         Set<Long> connected,
         Set<Long> failingUrls,
         Map<Long, MemberHealth.Link> faultyLinks,
-        Map<String, Duration> certificates) {
+        Map<String, Duration> certificates,
+        boolean lacksWatches) {
     /** Copies the collections. */
     public Measurements {
         roundTrips = Map.copyOf(roundTrips);

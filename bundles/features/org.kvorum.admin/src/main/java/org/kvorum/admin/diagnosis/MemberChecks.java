@@ -26,6 +26,7 @@ final class MemberChecks {
         return Stream.of(
                         roster.withPending().flatMap(member -> condition(facts, roster, member).stream()),
                         unlisted(roster),
+                        roster.members().stream().flatMap(MemberChecks::lacksWatches),
                         roster.members().stream().flatMap(MemberChecks::quarantined))
                 .flatMap(findings -> findings)
                 .toList();
@@ -51,6 +52,16 @@ final class MemberChecks {
                 request.data().equals(DataSummary.NONE)
                         ? "If its volume still exists, mount it. If it is lost, run " + command + "."
                         : COMPARE + " " + command + " shows both sides before it changes anything.");
+    }
+
+    private static Stream<Finding> lacksWatches(MemberState member) {
+        return member.observation().flatMap(Observation::measurements).filter(Measurements::lacksWatches).stream()
+                .map(measured -> new Finding(
+                        WARNING,
+                        Topic.MEMBER,
+                        member.name(),
+                        "It serves no watches, because the bundle org.kvorum.watch is not active.",
+                        "Run 'start org.kvorum.watch' in its shell."));
     }
 
     private static Stream<Finding> quarantined(MemberState member) {

@@ -123,7 +123,8 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 Set.copyOf(metrics.ids("etcd_network_active_peers", "Remote")),
                 Set.copyOf(metrics.ids("kvorum_network_peer_url_failing", "To")),
                 faultyLinks(),
-                certificates);
+                certificates,
+                metrics.number("kvorum_watch_bundle_missing") != 0);
     }
 
     private Map<Long, Link> faultyLinks() {

@@ -247,7 +247,8 @@ final class Scene {
                 connected,
                 Set.of(),
                 actor.faultyLinks,
-                Map.of("peer", actor.certificate));
+                Map.of("peer", actor.certificate),
+                false);
         var known = new HashMap<>(reports);
         known.putIfAbsent(id, report(RepairReport.State.HEALTHY, 2, pendingReplacements));
         var inspection = new Inspection(

@@ -79,7 +79,8 @@ final class ScrapeTest {
                         Set.of(0xfa00000000000002L),
                         Set.of(),
                         Map.of(3L, new Link(Quality.DROPS_LARGE, 0)),
-                        Map.of("peer", Duration.ofDays(1))));
+                        Map.of("peer", Duration.ofDays(1)),
+                        false));
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.framework;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,11 @@ final class HubRelay implements WatchHubFactory {
             KvStore store, WatchOptions options, Environment environment, EventLoop loop, Metrics metrics) {
         var hub = new RelayedHub(
                 of -> of.measuredBy(metrics, environment).open(store, options, environment, loop), loop, hubs::remove);
+        metrics.gauge(
+                "kvorum_watch_bundle_missing",
+                "1 if no active bundle provides watches.",
+                List.of(),
+                () -> hub.isMissing() ? 1 : 0);
         hubs.add(hub);
         hub.setTarget(factory);
         return hub;

@@ -83,6 +83,11 @@ final class RelayedHub implements WatchHub {
         }
     }
 
+    /** Returns whether there is no hub. Never blocks. */
+    boolean isMissing() {
+        return current == null;
+    }
+
     private void endHub() {
         var hub = current;
         if (hub != null) {
