@@ -148,7 +148,7 @@ final class KarafClusterExampleTest {
         var queue = candidates("n1");
         var broken = queue.get(1);
         var file = Files.createFile(cluster.directory.resolve(broken).resolve("broken"));
-        assertThat(cluster.run("shell " + old.name() + " kvorum:elections transfer job"))
+        assertThat(cluster.run("shell " + old.name() + " kvorum:elections transfer job </dev/null"))
                 .containsIgnoringCase("new leader");
         assertThat(successor(old).name()).isEqualTo(queue.get(2));
         awaitLast(broken, "job ", "failed to start");
