@@ -21,7 +21,7 @@ public final class Job {
 
     @Activate
     public Job(
-            @Reference(service = Condition.class, target = "(osgi.condition.id=kvorum.leader.job)")
+            @Reference(name = "leadership", service = Condition.class, target = "(osgi.condition.id=kvorum.leader.job)")
                     Map<String, Object> leadership) {
         token = (Long) leadership.get("kvorum.leader.token");
     }

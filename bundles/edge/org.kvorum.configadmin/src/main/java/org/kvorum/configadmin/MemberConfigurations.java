@@ -46,7 +46,7 @@ public final class MemberConfigurations implements ManagedServiceFactory {
 
     /** Creates the component; the Configuration Admin service then delivers all configurations. */
     @Activate
-    public MemberConfigurations(@Reference MemberDefinitions members) {
+    public MemberConfigurations(@Reference(name = "members") MemberDefinitions members) {
         this.members = members;
     }
 

@@ -33,7 +33,7 @@ public final class Consoles implements ServiceTrackerCustomizer<KvorumMember, Co
 
     /** Called by the framework. */
     @Activate
-    public Consoles(BundleContext context, @Reference Environment environment) {
+    public Consoles(BundleContext context, @Reference(name = "environment") Environment environment) {
         this.context = context;
         this.environment = environment;
         this.members = new ServiceTracker<>(context, KvorumMember.class, this);

@@ -24,7 +24,7 @@ public final class ClientLoops {
 
     /** Creates the component. */
     @Activate
-    public ClientLoops(@Reference Environment environment) {
+    public ClientLoops(@Reference(name = "environment") Environment environment) {
         this.environment = environment;
     }
 

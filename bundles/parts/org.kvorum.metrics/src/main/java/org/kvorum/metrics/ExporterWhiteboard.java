@@ -31,7 +31,7 @@ public final class ExporterWhiteboard {
 
     /** Creates a whiteboard without registries and exporters. */
     @Activate
-    public ExporterWhiteboard(@Reference Environment environment) {
+    public ExporterWhiteboard(@Reference(name = "environment") Environment environment) {
         this.environment = environment;
     }
 

@@ -31,7 +31,7 @@ public final class Registries extends ServiceTracker<MemberDefinition, ServiceRe
 
     /** Creates the component. */
     @Activate
-    public Registries(BundleContext context, @Reference Environment environment) {
+    public Registries(BundleContext context, @Reference(name = "environment") Environment environment) {
         super(context, MemberDefinition.class, null);
         this.environment = environment;
     }

@@ -103,10 +103,10 @@ public final class KvorumCommands {
     @Activate
     public KvorumCommands(
             BundleContext context,
-            @Reference LocalMembers targets,
-            @Reference Environment environment,
-            @Reference ConfigurationAdmin admin,
-            @Reference ServiceComponentRuntime components) {
+            @Reference(name = "targets") LocalMembers targets,
+            @Reference(name = "environment") Environment environment,
+            @Reference(name = "admin") ConfigurationAdmin admin,
+            @Reference(name = "components") ServiceComponentRuntime components) {
         this.components = components;
         this.context = context;
         this.targets = targets;

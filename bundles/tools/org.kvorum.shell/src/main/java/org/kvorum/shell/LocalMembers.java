@@ -28,7 +28,7 @@ public final class LocalMembers {
 
     /** Creates the registry. Members are added and removed as their services come and go. */
     @Activate
-    public LocalMembers(@Reference MemberDefinitions settings) {
+    public LocalMembers(@Reference(name = "settings") MemberDefinitions settings) {
         this.settings = settings;
     }
 

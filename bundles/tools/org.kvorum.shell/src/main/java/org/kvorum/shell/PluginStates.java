@@ -29,7 +29,7 @@ public final class PluginStates implements InstalledPlugins {
 
     /** Called by the framework. */
     @Activate
-    public PluginStates(BundleContext context, @Reference ServiceComponentRuntime components) {
+    public PluginStates(BundleContext context, @Reference(name = "components") ServiceComponentRuntime components) {
         this.context = context;
         this.components = components;
     }

@@ -46,14 +46,13 @@ public final class RemoteShell {
     /** Creates the component. The listener is non-blocking, and outlives this component. */
     @Activate
     public RemoteShell(
-            @Reference(
-                            target = "(kvorum.shell=true)",
+            @Reference(name = "listener", target = "(kvorum.shell=true)",
                             cardinality = ReferenceCardinality.OPTIONAL,
                             policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
                     ServerSocketChannel listener,
-            @Reference ShellSessions sessions,
-            @Reference Environment environment) {
+            @Reference(name = "sessions") ShellSessions sessions,
+            @Reference(name = "environment") Environment environment) {
         this.listener = listener;
         this.sessions = sessions;
         this.environment = environment;

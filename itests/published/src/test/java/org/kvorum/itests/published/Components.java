@@ -42,6 +42,13 @@ record Components(List<Document> descriptors) {
                 .toList();
     }
 
+    /** Returns the names of the references. */
+    List<String> referenceNames() {
+        return all("reference").stream()
+                .map(element -> element.getAttribute("name"))
+                .toList();
+    }
+
     private List<Element> all(String tag) {
         var found = new ArrayList<Element>();
         for (var descriptor : descriptors) {

@@ -126,6 +126,16 @@ final class HygieneTest {
         assertThat(OptionalImports.unused(BUNDLES)).isEmpty();
     }
 
+    /** Tools show the name of a missing reference. For a parameter of a constructor, the default is like $005. */
+    @Test
+    void referencesHaveNames() {
+        for (var bundle : BUNDLES) {
+            assertThat(Components.of(bundle).referenceNames())
+                    .as("references of %s", bundle)
+                    .noneMatch(name -> name.startsWith("$"));
+        }
+    }
+
     @Test
     void componentsBringTheirRequirementsAndCapabilities() {
         for (var bundle : BUNDLES) {

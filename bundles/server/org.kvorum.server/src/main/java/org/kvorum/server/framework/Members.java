@@ -58,16 +58,16 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
     @Activate
     public Members(
             BundleContext context,
-            @Reference Environment environment,
-            @Reference BackendFactory backends,
-            @Reference WalFactory wals,
-            @Reference KvStoreFactory stores,
-            @Reference LessorFactory lessors,
-            @Reference MembershipFactory memberships,
-            @Reference AuthStoreFactory auths,
-            @Reference PolicyFactory policies,
-            @Reference TransportFactory transports,
-            @Reference SnapshotFormat databases) {
+            @Reference(name = "environment") Environment environment,
+            @Reference(name = "backends") BackendFactory backends,
+            @Reference(name = "wals") WalFactory wals,
+            @Reference(name = "stores") KvStoreFactory stores,
+            @Reference(name = "lessors") LessorFactory lessors,
+            @Reference(name = "memberships") MembershipFactory memberships,
+            @Reference(name = "auths") AuthStoreFactory auths,
+            @Reference(name = "policies") PolicyFactory policies,
+            @Reference(name = "transports") TransportFactory transports,
+            @Reference(name = "databases") SnapshotFormat databases) {
         this.context = context;
         this.parts = new PartList(List.of(
                 environment,
