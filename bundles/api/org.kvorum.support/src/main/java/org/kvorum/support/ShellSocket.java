@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.kvorum.text.PortableFiles;
 
@@ -50,7 +51,7 @@ public final class ShellSocket {
         if (!PortableFiles.isPosix(socket)) {
             throw new IOException("cannot protect " + socket + " without POSIX permissions; do not use --shell-socket");
         }
-        var directory = socket.getParent();
+        var directory = Objects.requireNonNull(socket.getParent());
         if (Files.isSymbolicLink(directory) && PortableFiles.isForeign(directory)) {
             Files.delete(directory);
         }

@@ -44,7 +44,11 @@ public final class PortableFiles {
         var process = Path.of("/proc/self");
         boolean isThisUser = Files.exists(process)
                 ? user.equals(Files.getOwner(process))
-                : user.getName().equals(System.getProperty("user.name"));
+                : ProcessHandle.current()
+                        .info()
+                        .user()
+                        .filter(user.getName()::equals)
+                        .isPresent();
         return isThisUser
                 || user.equals(
                         FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName("0"));

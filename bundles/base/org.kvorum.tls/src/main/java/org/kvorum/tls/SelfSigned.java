@@ -151,7 +151,11 @@ public final class SelfSigned {
             Files.createFile(
                     temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        Files.write(temporary, text.getBytes(StandardCharsets.US_ASCII), StandardOpenOption.CREATE, LinkOption.NOFOLLOW_LINKS);
+        Files.write(
+                temporary,
+                text.getBytes(StandardCharsets.US_ASCII),
+                StandardOpenOption.CREATE,
+                LinkOption.NOFOLLOW_LINKS);
         Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -49,7 +49,10 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<KvorumMem
 
     /** Creates the component, which does not serve clients yet. */
     @Activate
-    public ClientEndpoints(BundleContext context, @Reference(name = "environment") Environment environment, @Reference(name = "loops") ClientLoops loops) {
+    public ClientEndpoints(
+            BundleContext context,
+            @Reference(name = "environment") Environment environment,
+            @Reference(name = "loops") ClientLoops loops) {
         this.context = context;
         this.environment = environment;
         this.loops = loops;

@@ -25,7 +25,8 @@ public final class GofailComponent {
 
     /** Ends the process if a variable is invalid, so that no test runs without its fail points. */
     @Activate
-    public GofailComponent(BundleContext context, @Reference(name = "exit", target = "(kvorum.exit=true)") IntConsumer exit) {
+    public GofailComponent(
+            BundleContext context, @Reference(name = "exit", target = "(kvorum.exit=true)") IntConsumer exit) {
         var environment = System.getenv();
         if (!environment.containsKey(Gofail.HTTP) && !environment.containsKey(Gofail.TERMS)) {
             return;

@@ -46,7 +46,9 @@ public final class RemoteShell {
     /** Creates the component. The listener is non-blocking, and outlives this component. */
     @Activate
     public RemoteShell(
-            @Reference(name = "listener", target = "(kvorum.shell=true)",
+            @Reference(
+                            name = "listener",
+                            target = "(kvorum.shell=true)",
                             cardinality = ReferenceCardinality.OPTIONAL,
                             policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable

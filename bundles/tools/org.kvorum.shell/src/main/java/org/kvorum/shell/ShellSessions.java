@@ -28,7 +28,9 @@ public final class ShellSessions {
     /** Creates the component. */
     @Activate
     public ShellSessions(
-            BundleContext context, @Reference(name = "processor") CommandProcessor processor, @Reference(name = "targets") LocalMembers targets) {
+            BundleContext context,
+            @Reference(name = "processor") CommandProcessor processor,
+            @Reference(name = "targets") LocalMembers targets) {
         this.context = context;
         this.processor = processor;
         this.targets = targets;

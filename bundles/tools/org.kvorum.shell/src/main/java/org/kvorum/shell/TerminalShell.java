@@ -42,7 +42,8 @@ public final class TerminalShell {
     @Activate
     public TerminalShell(
             @Reference(name = "sessions") ShellSessions sessions,
-            @Reference(name = "exit", target = "(kvorum.exit=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
+            @Reference(name = "exit", target = "(kvorum.exit=true)", cardinality = ReferenceCardinality.OPTIONAL)
+                    @Nullable
                     IntConsumer exit) {
         this.sessions = sessions;
         this.exit = exit == null ? () -> {} : () -> exit.accept(0);

@@ -46,7 +46,8 @@ class StoppedBundlesTest {
             shell.await("put k v", "OK\n"::equals);
             assertThat(shell.run("doctor --json")).contains("verdict").doesNotContain("org.kvorum.watch");
             shell.run("stop org.kvorum.watch");
-            shell.await("doctor --json", shown -> shown.contains("degraded") && shown.contains("start org.kvorum.watch"));
+            shell.await(
+                    "doctor --json", shown -> shown.contains("degraded") && shown.contains("start org.kvorum.watch"));
             shell.run("start org.kvorum.watch");
             assertThat(shell.run("doctor --json")).contains("verdict").doesNotContain("org.kvorum.watch");
         }

@@ -48,7 +48,8 @@ public final class SystemEnvironment implements Environment {
 
     /** Creates an environment with the fail points of a test driver, if there is one. */
     @Activate
-    public SystemEnvironment(@Reference(name = "driver", cardinality = ReferenceCardinality.OPTIONAL) @Nullable FailPoints driver) {
+    public SystemEnvironment(
+            @Reference(name = "driver", cardinality = ReferenceCardinality.OPTIONAL) @Nullable FailPoints driver) {
         this.failPoints = driver == null ? FailPoints.NONE : driver;
     }
 

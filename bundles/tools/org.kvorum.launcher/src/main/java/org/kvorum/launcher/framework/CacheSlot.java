@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
@@ -78,7 +79,7 @@ final class CacheSlot implements AutoCloseable {
                 return slot;
             }
             // Create it first, so that no other user can do that after the check.
-            var own = fallback.toAbsolutePath().getParent();
+            var own = Objects.requireNonNull(fallback.toAbsolutePath().getParent());
             if (!Files.isDirectory(own)) {
                 Files.createDirectories(own, PortableFiles.privateDirectory(own));
             }
