@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
@@ -40,6 +39,10 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
     private Bytes name = Bytes.EMPTY;
     private boolean ended;
     private boolean following;
+
+    /** Whether the leader must be read again when the client can take it. */
+    private boolean waiting;
+
     private @Nullable ResumingWatch watch;
 
     Observer(LocalClient client, ResponseStream responses) {
@@ -70,7 +73,13 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
 
     @Override
     public void ready() {
-        serial.execute(() -> Optional.ofNullable(watch).ifPresent(ResumingWatch::ready));
+        serial.execute(() -> {
+            if (waiting && !ended) {
+                poll();
+            } else if (watch != null) {
+                watch.ready();
+            }
+        });
     }
 
     @Override
@@ -84,6 +93,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
     }
 
     private void poll() {
+        waiting = false;
         stopWatching();
         var unused = client.keyValue()
                 .get(LockQueue.first(name))
@@ -93,8 +103,11 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
                     } else if (found.entries().isEmpty()) {
                         following = false;
                         watch(LockQueue.keys(name), found.revision());
-                    } else {
+                    } else if (isReady(found.entries().get(0).value().length())) {
                         follow(found.entries().get(0), found.revision());
+                    } else {
+                        // Many observers read at once when a leader resigns. They must not all keep its successor.
+                        waiting = true;
                     }
                 }));
     }

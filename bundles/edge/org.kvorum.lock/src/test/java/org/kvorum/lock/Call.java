@@ -3,6 +3,7 @@ package org.kvorum.lock;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -18,6 +19,9 @@ import org.kvorum.bytes.Bytes;
 /** A call like from the edge, and its result. */
 final class Call implements RpcContext, UnaryReply, ResponseStream {
     final List<byte[]> responses = new ArrayList<>();
+
+    /** The longest message that the client can take. */
+    long readyBytes = Long.MAX_VALUE;
 
     @Nullable
     RpcException error;
@@ -89,7 +93,17 @@ final class Call implements RpcContext, UnaryReply, ResponseStream {
 
     @Override
     public boolean isReady() {
-        return true;
+        return readyBytes == Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isReady(long bytes) {
+        return bytes <= readyBytes;
+    }
+
+    void becomeReady() {
+        readyBytes = Long.MAX_VALUE;
+        Objects.requireNonNull(requests).ready();
     }
 
     @Override

@@ -244,6 +244,21 @@ final class ElectionServiceTest {
     }
 
     @Test
+    void observationReadsTheNextLeaderAgainWhenItsClientIsReady() throws Exception {
+        member.put("boss/a", "1");
+        member.put("boss/b", "2");
+        var observer = Call.to(service, "Observe", name());
+        observer.readyBytes = 100;
+        member.put("boss/b", "3".repeat(200));
+        member.delete("boss/a");
+        assertThat(seen(observer)).containsExactly("3 boss/a=1");
+
+        member.put("boss/b", "4");
+        observer.becomeReady();
+        assertThat(seen(observer)).containsExactly("3 boss/a=1", "6 boss/b=4");
+    }
+
+    @Test
     void observationReceivesAllEventsWhenTheHubIsReplaced() throws Exception {
         var observer = Call.to(service, "Observe", name());
         member.put("boss/a", "1");
