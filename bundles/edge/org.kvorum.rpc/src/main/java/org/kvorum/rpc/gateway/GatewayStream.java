@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.Backing;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.grpc.PacedMessage;
@@ -196,16 +198,38 @@ final class GatewayStream extends GatewayCall
                 return;
             }
             begin();
-            var line = Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n");
-            if (line.length() > Line.PIECE_BYTES) {
-                exchange.beginChunk(line.length());
+            var pieces = convertLine(response);
+            int length = pieces.stream().mapToInt(Bytes::length).sum();
+            if (pieces.size() > 1) {
+                exchange.beginChunk(length);
             }
-            // In pieces, which show that a slow client still reads.
-            for (int at = 0; at < line.length(); at += Line.PIECE_BYTES) {
-                exchange.part(line.slice(at, Math.min(line.length(), at + Line.PIECE_BYTES)));
-            }
-            sent(response.length(), line.length());
+            pieces.forEach(exchange::part);
+            sent(response.length(), length);
         }
+    }
+
+    /**
+     * Returns the line for a message. A long one is in pieces, which show that a slow client still reads. To convert it
+     * as a whole would take six times its length.
+     */
+    private List<Bytes> convertLine(Bytes response) {
+        var type = descriptor.getOutputType();
+        if (response.length() <= Line.PIECE_BYTES) {
+            return List.of(Bytes.utf8("{\"result\":" + JsonMessages.decode(type, response) + "}\n"));
+        }
+        var pieces = new ArrayList<Bytes>();
+        var out = new PacedOutput(null, pieces::add);
+        var in = CodedInputStream.newInstance(Backing.array(response), Backing.offset(response), response.length());
+        var json = new JsonStream(in, out);
+        try {
+            json.text("{\"result\":");
+            json.write(type);
+            json.text("}\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException("a response is not a valid " + type.getName(), e);
+        }
+        out.flush();
+        return pieces;
     }
 
     private void begin() {

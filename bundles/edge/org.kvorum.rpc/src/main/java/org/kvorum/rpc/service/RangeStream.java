@@ -161,6 +161,13 @@ final class RangeStream implements RequestStream {
             send(request, rows, rows.kvs());
             return;
         }
+        long bytesMin = stored.isEmpty() ? 0 : Math.max(CHUNK_BYTES_MIN, stored.length(0));
+        if (!out.isReady(bytesMin)) {
+            // Many calls may have begun their reads at once. The pairs wait in the store.
+            lastChunkBytes = bytesMin;
+            whenReady(() -> take(request, CompletableFuture.completedFuture(rows)));
+            return;
+        }
         // Until the connection counts the chunk as unread.
         boolean reserved = out.isReady() && context.hold(CHUNK_BYTES_MAX);
         try {

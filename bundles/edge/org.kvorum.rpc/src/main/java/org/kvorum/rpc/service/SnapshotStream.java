@@ -39,8 +39,11 @@ final class SnapshotStream implements RequestStream {
 
     private static final int FIELD_BYTES = 32;
 
-    /** The memory of a call: the state of its snapshot, and a piece that is not yet counted as a response. */
-    private static final int CALL_BYTES = 2 * PIECE_CHUNKS * CHUNK_BYTES;
+    /**
+     * The memory of a call: a piece that is not yet counted as a response, and the page that is being sent, which may
+     * have two large values.
+     */
+    private static final int CALL_BYTES = 2 << 20;
 
     private final KvorumMember member;
     private final RpcContext context;

@@ -200,7 +200,7 @@ final class UnsentMessagesTest {
         var worst = samples.stream()
                 .max(Comparator.comparingLong(sample -> sample.liveBytes() - sample.countedBytes() / 4 * 5))
                 .orElseThrow();
-        var summary = (worst.liveBytes() - idle >> 10) + " KiB live, " + (worst.countedBytes() >> 10) + " KiB counted";
+        var summary = (worst.liveBytes() - idle) / 1024 + " KiB live, " + worst.countedBytes() / 1024 + " KiB counted";
         assertThat(worst.liveBytes() - idle).as(summary).isLessThan(worst.countedBytes() / 4 * 5 + SLACK_BYTES);
         return summary + ", at most " + (peak(samples) >> 10) + " KiB";
     }
