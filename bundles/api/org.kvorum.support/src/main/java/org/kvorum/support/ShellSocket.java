@@ -33,6 +33,7 @@ public final class ShellSocket {
     private static final int ADDRESS_BYTES_MAX = 103;
 
     private static final int OTHERS_WRITE = 0x02;
+    private static final int GROUP_OR_OTHERS_SEARCH = 0x09;
     private static final int STICKY = 0x200;
 
     private ShellSocket() {}
@@ -132,6 +133,13 @@ public final class ShellSocket {
                 if ((parent & OTHERS_WRITE) != 0 && ((parent & STICKY) == 0 || PortableFiles.isForeign(entry))) {
                     return false;
                 }
+            }
+        }
+        for (var parent = real.getParent(); parent != null; parent = parent.getParent()) {
+            // Only root can have given it to a user, as systemd does for DynamicUser, with other IDs inside the unit.
+            if (((Integer) Files.getAttribute(parent, "unix:mode") & GROUP_OR_OTHERS_SEARCH) == 0
+                    && Files.getAttribute(parent, "unix:uid").equals(0)) {
+                return true;
             }
         }
         var directory = Files.readAttributes(real, PosixFileAttributes.class);

@@ -155,7 +155,7 @@ class OpenDataDirectoryTest {
         run(directory, """
                 cp -r %s data && mkdir disk && mv data/member/wal data/member/snap/db data/member/kvorum disk
                 ln -s "$PWD/disk/wal" "$PWD/disk/kvorum" data/member && ln -s "$PWD/disk/db" data/member/snap
-                chown -R 4002 data disk
+                chown -R 4002 data disk && chown 0 disk/kvorum
                 """.formatted(template.resolve("data")));
         try (var member = member(directory, 0)) {
             member.start();
@@ -179,6 +179,9 @@ class OpenDataDirectoryTest {
             var get = shell("get k") + " || true";
             assertThat(run(directory, get)).isEqualTo("k\nv\n");
             assertThat(run(directory, "chown 0:4100 data; chmod 770 data; chgrp 4100 data/member; " + get))
+                    .isEqualTo("k\nv\n");
+            assertThat(run(directory, "chown 65534 data; chmod 700 . data; " + get + "; chmod 755 .; chown 0 data"))
+                    .as("as with systemd's DynamicUser")
                     .isEqualTo("k\nv\n");
             for (var open : List.of(
                     "chmod 777 data",
@@ -205,6 +208,32 @@ class OpenDataDirectoryTest {
             member.start();
             assertThat(directory.resolve("data/member/kvorum")).isDirectoryNotContaining("glob:**/cache-*");
             member.terminate();
+        } finally {
+            run(directory, "find /dev/shm -maxdepth 1 -name 'kvorum-*' -user 4002 -exec rm -r {} +");
+        }
+    }
+
+    /** As in the Helm chart, if the volume is an {@code emptyDir} too. A backup needs a native library. */
+    @Test
+    void aPodWithOpenVolumesCanLoadNativeLibraries() throws Exception {
+        run(directory, "mkdir -m 777 data tmp backup");
+        var mounts = "mount -t tmpfs -o mode=777 tmpfs tmp && mount -t tmpfs -o noexec tmpfs /dev/shm";
+        assumeTrue(run(directory, "unshare -m sh -c '" + mounts + "' || true").isEmpty(), "needs a mount namespace");
+        try (var member = member(directory, 4002)) {
+            var flags = new ArrayList<>(member.flags());
+            flags.add("--backup-to=file://" + directory.resolve("backup"));
+            member.setFlags(flags);
+            member.setShellCommands("exec unshare -m sh -c '" + mounts
+                    + " && exec setpriv --reuid=4002 --regid=4002 --clear-groups \"$@\"' sh \"$@\"");
+            member.setVariables(Map.of(
+                    "KVORUM_CACHE_DIR",
+                    "/dev/null",
+                    "KVORUM_JAVA_OPTS",
+                    ShortLived.JAVA_OPTIONS + " -Djava.io.tmpdir=" + directory.resolve("tmp")));
+            member.start();
+            assertThat(member.log()).noneMatch(line -> line.contains("the cache is in"));
+            member.awaitLine("saved a snapshot to the backup");
+            assertThat(directory.resolve("data/member/kvorum")).isDirectoryNotContaining("glob:**/cache-*");
         }
     }
 

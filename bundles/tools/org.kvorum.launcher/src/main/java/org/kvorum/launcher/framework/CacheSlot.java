@@ -74,7 +74,8 @@ final class CacheSlot implements AutoCloseable {
         try {
             return acquire(cache);
         } catch (IOException e) {
-            var slot = acquireTemporary(Path.of(System.getProperty("java.io.tmpdir")), trust);
+            var temporary = Path.of(System.getProperty("java.io.tmpdir"));
+            var slot = trust.whyUnsafeForNewFiles(temporary).isEmpty() ? acquireTemporary(temporary) : null;
             if (slot != null) {
                 return slot;
             }
@@ -84,25 +85,48 @@ final class CacheSlot implements AutoCloseable {
                 Files.createDirectories(own, PortableFiles.privateDirectory(own));
             }
             var unsafe = trust.forData().whyUnsafe(own);
-            if (unsafe.isPresent()) {
-                slot = acquireTemporary(SHARED_MEMORY, trust);
-                LOG.atWarn()
-                        .addKeyValue("reason", unsafe.get())
-                        .addKeyValue("hint", "mount a writable /tmp, or set KVORUM_CACHE_DIR")
-                        .log(
-                                slot == null
-                                        ? "the cache is in the data directory, where other users can replace its code"
-                                        : "the cache is in /dev/shm, because other users can modify the data directory;"
-                                                + " native libraries may fail to load from there");
-            }
+            slot = unsafe.isEmpty() ? null : acquireOutsideOfData(temporary, fallback, unsafe.get(), trust);
             return slot == null ? acquireInData(fallback, trust) : slot;
         }
     }
 
-    private static @Nullable CacheSlot acquireTemporary(Path parent, TrustedPaths trust) throws IOException {
-        if (trust.whyUnsafeForNewFiles(parent).isPresent()) {
-            return null;
+    private static @Nullable CacheSlot acquireOutsideOfData(
+            Path temporary, Path name, String reason, TrustedPaths trust) throws IOException {
+        var slot = isVolume(temporary) ? acquireShared(temporary, name) : null;
+        if (slot != null) {
+            return slot;
         }
+        slot = trust.whyUnsafeForNewFiles(SHARED_MEMORY).isEmpty() ? acquireShared(SHARED_MEMORY, name) : null;
+        LOG.atWarn()
+                .addKeyValue("reason", reason)
+                .addKeyValue("hint", "mount a writable /tmp, or set KVORUM_CACHE_DIR")
+                .log(
+                        slot == null
+                                ? "the cache is in the data directory, where other users can replace its code"
+                                : "the cache is in /dev/shm, because other users can modify the data directory;"
+                                        + " native libraries may fail to load from there");
+        return slot;
+    }
+
+    /** An {@code emptyDir} of Kubernetes has no sticky bit, but only the containers that mount it can reach it. */
+    private static boolean isVolume(Path directory) throws IOException {
+        return Files.isDirectory(directory)
+                && !Files.getAttribute(directory, "unix:dev")
+                        .equals(Files.getAttribute(directory.resolve(".."), "unix:dev"));
+    }
+
+    /** These volumes outlast a container, so a restart after a kill must not leave a new directory in them. */
+    private static @Nullable CacheSlot acquireShared(Path parent, Path name) throws IOException {
+        var own = parent.resolve("kvorum-" + System.getProperty("user.name") + "-" + name.getFileName());
+        try {
+            Files.createDirectories(own, PortableFiles.privateDirectory(own));
+        } catch (IOException readOnlyOrTaken) {
+            return acquireTemporary(parent);
+        }
+        return PortableFiles.isForeign(own) || Files.isSymbolicLink(own) ? acquireTemporary(parent) : acquire(own);
+    }
+
+    private static @Nullable CacheSlot acquireTemporary(Path parent) throws IOException {
         Path temporary;
         try {
             temporary = Files.createTempDirectory(parent, "kvorum");

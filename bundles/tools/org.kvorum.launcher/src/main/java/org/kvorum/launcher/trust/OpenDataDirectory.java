@@ -8,6 +8,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.UserPrincipal;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.text.PortableFiles;
 import org.slf4j.Logger;
@@ -29,12 +31,19 @@ public final class OpenDataDirectory {
         if (!PortableFiles.isPosix(data) || !Files.isDirectory(data)) {
             return;
         }
+        UserPrincipal owner = null;
         try {
-            close(data.toRealPath(), trust.forData());
+            var real = data.toRealPath();
+            var rule = trust.forData();
+            boolean isAssigned = rule.whyUnsafe(real.resolve("..").normalize()).isEmpty()
+                    && rule.whyUnsafe(data.toAbsolutePath().resolve("..").normalize())
+                            .isEmpty();
+            owner = isAssigned ? Files.getOwner(real) : null;
+            close(real, rule);
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("cannot change the permissions of the data directory");
         }
-        removeLinks(settings.ownDirectory().toAbsolutePath(), true);
+        removeLinks(settings.ownDirectory().toAbsolutePath(), true, owner);
     }
 
     /** Returns how to make the stored configurations trusted. */
@@ -73,14 +82,22 @@ public final class OpenDataDirectory {
         }
     }
 
-    /** Storage engines follow the links in their directories, so other users could choose the files that they write. */
-    private static void removeLinks(Path path, boolean follow) {
+    /**
+     * Storage engines follow the links in their directories, so other users could choose the files that they write.
+     *
+     * @param owner the user who was given the data directory, and whose links may lead to a disk that is not mounted
+     *     yet; {@code null} if any user could have created it
+     */
+    private static void removeLinks(Path path, boolean follow, @Nullable UserPrincipal owner) {
         try {
-            if (Files.isSymbolicLink(path) && PortableFiles.isForeign(path) && !PortableFiles.leadsToItsOwner(path)) {
+            if (Files.isSymbolicLink(path)
+                    && PortableFiles.isForeign(path)
+                    && !PortableFiles.leadsToItsOwner(path)
+                    && !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
                 remove(path);
             } else if (follow ? Files.isDirectory(path) : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
                 try (var children = Files.newDirectoryStream(path)) {
-                    children.forEach(child -> removeLinks(child, false));
+                    children.forEach(child -> removeLinks(child, false, owner));
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {

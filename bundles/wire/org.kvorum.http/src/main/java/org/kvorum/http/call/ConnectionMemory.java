@@ -150,7 +150,8 @@ public final class ConnectionMemory {
             }
         }
         // The evicted connections release their memory asynchronously, on their event loops.
-        boolean taken = all.take(bytes, limit) || (evict(bytes, untrusted ? null : responder) && all.take(bytes, limit + max / 4));
+        boolean taken = all.take(bytes, limit)
+                || (evict(bytes, untrusted ? null : responder) && all.take(bytes, limit + max / 4));
         if (!taken && small && unreadBytes.get() > SMALL_BYTES) {
             // Unread responses can take all of the above before their clients count as stalled.
             taken = all.take(bytes, max + max / 4 + max / 16);
