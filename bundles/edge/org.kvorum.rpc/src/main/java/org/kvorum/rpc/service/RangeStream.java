@@ -156,6 +156,11 @@ final class RangeStream implements RequestStream {
     }
 
     private void chunk(RangeRequest request, RangeResult.Rows rows) {
+        if (context.isCancelled()) {
+            // Nobody counts such calls, so they must not pile up behind reads for clients that have left.
+            release();
+            return;
+        }
         failPoints.reach(FailPoint.BEFORE_RANGE_STREAM_CHUNK);
         if (!(rows.kvs() instanceof StoredPairs stored)) {
             send(request, rows, rows.kvs());
