@@ -150,8 +150,10 @@ class Session:
 
     @staticmethod
     def settled(status):
-        """The last entry that a new server writes at its start is the cluster version, at index 4."""
-        return status.get("leader") and status.get("raftIndex", 0) >= 4
+        """A new server writes the cluster version last, at index 4. After it has applied that, it updates its store."""
+        major_minor = status["version"].rsplit(".", 1)[0]
+        updated = status.get("storageVersion") == f"{major_minor}.0"
+        return status.get("leader") and status.get("raftIndex", 0) >= 4 and updated
 
     def stop(self):
         self.server.terminate()
