@@ -29,6 +29,8 @@ import org.kvorum.itests.support.ShortLived;
  *   <li>An HTML comment that begins with {@code test:} has commands for what the page says in words.
  *   <li>Not run are blocks marked {@code shell}, the build itself, and commands with {@code sudo}.
  * </ul>
+ *
+ * <p>{@code -Dkvorum.pages=REGEX} selects the pages whose path contains a match.
  */
 @Needs({Program.NAMESPACES, Program.BASH, Program.CURL, Program.JQ, Program.OPENSSL})
 final class PagesTest {
@@ -48,7 +50,8 @@ final class PagesTest {
                 }
             }
         }
-        return pages;
+        var wanted = Pattern.compile(System.getProperty("kvorum.pages", "")).asPredicate();
+        return pages.stream().filter(page -> wanted.test(page.toString())).toList();
     }
 
     @ParameterizedTest
