@@ -108,14 +108,21 @@ class ShellPagesTest {
     @Test
     void thePageAboutTheShell() throws Exception {
         var steps = steps(SHELL);
-        var terminal = steps.stream().skip(1).takeWhile(Step::isInShell).toList();
+        // The member with a terminal runs first, because it needs the ports of the other one.
+        var start = steps.stream()
+                .filter(step -> step.command().startsWith("kvorum --shell "))
+                .findFirst()
+                .orElseThrow();
+        int index = steps.indexOf(start);
+        var terminal =
+                steps.stream().skip(index + 1L).takeWhile(Step::isInShell).toList();
 
         var typed = terminal.stream().map(step -> step.command() + "\n").collect(Collectors.joining());
         var shown = terminal.stream().flatMap(step -> step.output().stream()).toList();
-        assertThat(runToEnd(steps.get(0).command(), typed).replace(PROMPT, "").lines())
-                .containsSubsequence(shown);
+        assertThat(runToEnd(start.command(), typed).replace(PROMPT, "").lines()).containsSubsequence(shown);
 
-        for (var step : steps.subList(1 + terminal.size(), steps.size())) {
+        steps.subList(index, index + 1 + terminal.size()).clear();
+        for (var step : steps) {
             run(step);
         }
 
