@@ -36,7 +36,7 @@ settle() {
     jobs -lr >jobs.txt
     servers=$(awk '$4 ~ /^(\.\/)?(kvorum|etcd|unit)$/ { print $2 }' jobs.txt)
     for pid in $servers; do
-        await "$pid" 'ready to serve client requests'
+        await "$pid" 'ready to \(serve\|proxy\) client requests\|started gRPC proxy'
         if head -n 1 "$logs/$pid" | grep -q -e --shell-socket; then await "$pid" 'serving the shell'; fi
     done
 }
