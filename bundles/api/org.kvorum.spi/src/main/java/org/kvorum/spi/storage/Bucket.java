@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A named, ordered map of byte strings. Names and contents are the same as in etcd's database.
  *
+ * <p>An engine must accept any name, not only the constants of this class. Buckets are never created or deleted
+ * explicitly: one that has no records is empty. Keys are ordered by {@link org.kvorum.bytes.Bytes#compareTo}: as
+ * unsigned bytes, with a key before all longer keys that begin with it.
+ *
  * @param name the name, ASCII
  */
 public record Bucket(String name) {

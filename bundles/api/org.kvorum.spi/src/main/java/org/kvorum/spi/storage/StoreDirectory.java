@@ -23,6 +23,9 @@ public final class StoreDirectory {
      * Claims the directory for the engine. A missing or empty directory is created and marked; otherwise the mark must
      * match. Blocks.
      *
+     * <p>This does not lock the directory: a second call for the same engine succeeds. The engine needs a lock of its
+     * own; see {@link StorageEngine#open}.
+     *
      * @param format the version of the engine's file format
      * @throws StorageException if the directory contains something else; it is left unchanged
      */

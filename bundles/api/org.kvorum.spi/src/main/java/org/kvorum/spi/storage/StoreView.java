@@ -10,10 +10,16 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * An immutable view of a store. Views are thread-safe; each cursor is for one thread at a time. Several views may be
  * open at the same time. Any thread may close a view after its last use.
+ *
+ * <p>A view and its cursors see no later batch, in any bucket, and stay readable while the store reclaims space. An
+ * open view must not block {@link Store#write} or {@link Store#reclaim}: the writing thread itself may have one.
  */
 @ConsumerType
 public interface StoreView extends AutoCloseable {
-    /** Returns the value of the key, {@code null} if there is none. */
+    /**
+     * Returns the value of the key, {@code null} if there is none. An empty value is not {@code null}. The caller may
+     * keep the result after the view is closed, so the engine must not use its memory again.
+     */
     @Nullable
     Bytes get(Bucket bucket, Bytes key);
 
@@ -21,7 +27,7 @@ public interface StoreView extends AutoCloseable {
      * Reads the values of several keys. An engine may find many keys faster this way than one by one.
      *
      * @param keys in ascending order
-     * @param receiver called once for each key, in any order
+     * @param receiver called exactly once for each key, also for a missing one, in any order
      */
     default void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
         for (int i = 0; i < keys.size(); i++) {
@@ -44,14 +50,18 @@ public interface StoreView extends AutoCloseable {
     }
 
     /**
-     * Returns a cursor before the first record in the range, in key order.
+     * Returns a cursor before the first record in the range, in key order. The bounds need not be existing keys. If
+     * {@code to} is not empty, and {@code from} is equal to it or greater, the range is empty; that is not an error.
      *
-     * @param from the first key, inclusive
+     * @param from the first key, inclusive; empty for the start of the bucket
      * @param to the end, exclusive; empty for no end
      */
     StoreCursor cursor(Bucket bucket, Bytes from, Bytes to);
 
-    /** Like {@link #cursor}, but only lends the records. An engine may then read all of them into the same memory. */
+    /**
+     * Like {@link #cursor}, but a record is valid only until the scan moves. An engine may then read all records of the
+     * scan into the same memory. Several scans may be open at the same time, so each needs its own memory.
+     */
     default StoreScan scan(Bucket bucket, Bytes from, Bytes to) {
         return new StoreScan(cursor(bucket, from, to));
     }
