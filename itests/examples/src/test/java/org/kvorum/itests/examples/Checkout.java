@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A directory that looks like a clone after {@code ./mvnw install}. Its {@code mvnw} is the Maven of this build. That
@@ -16,6 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 record Checkout(Path directory) {
     private static final int MINUTES_MAX = 9;
+    private static final Pattern EXPECTATION = Pattern.compile("(?m)^(.*?) +# → (.*)$");
 
     /** Creates the directory again, below the target directory. */
     static Checkout named(String name) throws IOException {
@@ -66,6 +69,43 @@ record Checkout(Path directory) {
         var output = Files.readString(log);
         assertThat(process.exitValue()).as("%s%n%s", lines, output).isZero();
         return output;
+    }
+
+    /**
+     * Runs commands of a page, with the distribution on the path. A line that ends with {@code # → TEXT} must print the
+     * text. It is repeated until it does, because a member takes some time to notice a new jar or file.
+     */
+    String follow(String commands, String clientUrl) throws IOException, InterruptedException {
+        var steps = EXPECTATION
+                .matcher(commands.replace("http://localhost:2379", clientUrl))
+                .replaceAll(line ->
+                        Matcher.quoteReplacement("expect " + quote(line.group(1)) + " " + quote(line.group(2))));
+        Files.writeString(directory.resolve("page.sh"), """
+                export PATH=%s:$PATH ETCDCTL_ENDPOINTS=%s ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
+                expect() {
+                    local end=$((SECONDS + 180)) output
+                    until output=$(eval "$1" 2>&1) && [[ $output == *"$2"* ]]; do
+                        if [[ $1 == ./mvnw* ]] || ((SECONDS > end)); then
+                            printf '%%s\\n' "$1" "$output" "The command has failed, or its output lacks: $2"
+                            exit 1
+                        fi
+                        sleep 0.5
+                    done
+                    echo "$output"
+                }
+                %s
+                """.formatted(
+                        quote(setting("distribution").resolve("bin").toString()), clientUrl, steps));
+        return run("exec bash -e page.sh");
+    }
+
+    /** Runs commands that need no member. The running build has done what {@code ./mvnw install} does. */
+    String build(String commands) throws IOException, InterruptedException {
+        return follow(commands.replaceFirst("./mvnw .*install.*\n", ""), "");
+    }
+
+    static String quote(String text) {
+        return "'" + text.replace("'", "'\\''") + "'";
     }
 
     static boolean isOffline() {

@@ -19,8 +19,10 @@ import org.kvorum.itests.support.Program;
  * those of docs/extend/write-an-engine.md.
  */
 @Tag("full")
+@Needs(Program.BASH)
 class StorageEngineExampleTest {
     private static final String EXAMPLE = "examples/storage-engine";
+    private static final String JAR = EXAMPLE + "/target/example.journal-1.0.0.jar";
     private static final int KEYS = 200;
 
     private static Checkout checkout = new Checkout(Path.of(""));
@@ -34,24 +36,29 @@ class StorageEngineExampleTest {
         page = Page.of("write-an-engine.md", "shell");
         assertThat(page.blocks())
                 .as("blocks of commands, each of which needs a test here")
-                .hasSize(5);
+                .hasSize(6);
         checkout = Checkout.named("engine");
         Directories.copy(
                 Checkout.setting("root").resolve(EXAMPLE), checkout.directory().resolve(EXAMPLE));
         checkout.script("kvorum", "exec '" + distribution().resolve("bin/kvorum") + "' \"$@\"");
-        // The running build has done what the first line does.
-        assertThat(checkout.run(page.with("./mvnw").replaceFirst("./mvnw .*install.*\n", "")))
-                .containsPattern("Tests run: [1-9][0-9]+, Failures: 0, Errors: 0, Skipped: 0");
+        checkout.build(page.with("./mvnw") + page.with("cp "));
     }
 
     @Test
-    @Needs(Program.CURL)
     void theExampleStoresAKey() throws IOException, InterruptedException {
-        try (var member = start(page.with("--plugins-dir").replace("journal.etcd", directory + "/journal"))) {
-            var requests = page.with("curl")
-                    .replace("journal.etcd", directory + "/journal")
-                    .replace("http://localhost:2379", member.clientUrl());
-            assertThat(checkout.run(requests)).contains("\"value\":\"YmFy\"", " journal\n");
+        try (var member = start(page.with("--storage-engine"))) {
+            assertThat(checkout.follow(page.with("storage list"), member.clientUrl()))
+                    .isEqualTo(Page.of("write-an-engine.md", "text").with("in use"));
+        }
+    }
+
+    @Test
+    void existingDataMovesToTheEngineAndBack() throws IOException, InterruptedException {
+        try (var first = start("./kvorum --data-dir default.etcd")) {
+            first.put("greeting", "hello");
+        }
+        try (var member = start(page.with("./kvorum --data-dir default.etcd"))) {
+            checkout.follow(page.with("storage switch"), member.clientUrl());
         }
     }
 
@@ -61,16 +68,17 @@ class StorageEngineExampleTest {
 
     @Test
     void jarInTheDirectoryForPluginsKeepsTheStoreOfAMember() throws IOException, InterruptedException {
-        Directories.copy(distribution(), checkout.directory().resolve("distro/target/kvorum"));
-        checkout.run(page.with("cp "));
-        try (var member = start(page.with("bin/kvorum"))) {
+        var home = Directories.copy(distribution(), checkout.directory().resolve("installed"));
+        Files.copy(checkout.directory().resolve(JAR), home.resolve("plugins/engine.jar"));
+        var command = "installed/bin/kvorum --storage-engine journal";
+        try (var member = start(command)) {
             for (int i = 0; i < KEYS; i++) {
                 member.put("key" + i, "value" + i);
             }
             assertHasAll(member);
             assertThat(directory.resolve("data/member/kvorum/journal/journal")).isNotEmptyFile();
         }
-        try (var again = start(page.with("bin/kvorum"))) {
+        try (var again = start(command)) {
             assertHasAll(again);
             again.put("after", "the kill");
         }
@@ -79,9 +87,7 @@ class StorageEngineExampleTest {
     @Test
     void pluginsDirIsUsedAndABrokenJarIsSkipped() throws IOException, InterruptedException {
         var plugins = Files.createDirectory(directory.resolve("further"));
-        Files.copy(
-                checkout.directory().resolve(EXAMPLE + "/target/example.journal-1.0.0.jar"),
-                plugins.resolve("engine.jar"));
+        Files.copy(checkout.directory().resolve(JAR), plugins.resolve("engine.jar"));
         Files.writeString(plugins.resolve("broken.jar"), "this is no jar");
         var member = new Member(distribution(), directory, "--storage-engine=journal", "--plugins-dir=" + plugins);
         try (member) {
