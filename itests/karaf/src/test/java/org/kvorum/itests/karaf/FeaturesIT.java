@@ -59,12 +59,12 @@ public class FeaturesIT {
         await(() -> get("2379", "/health"), "\"health\":\"true\"");
         assertFalse(shell("bundle:list -s").contains("org.kvorum.repair"));
 
-        run(steps.get(1));
+        await(() -> run(steps.get(1)), Page.blocks("text").get(0));
+
+        run(steps.get(2));
         await(() -> post("2379", "/v3/maintenance/status"), "\"raftTerm\":");
         await(() -> get("2379", "/console/"), "<title>");
         assertTrue(shell("bundle:list -s").lines().anyMatch(line -> line.matches(".*Active.*org.kvorum.client")));
-
-        await(() -> run(steps.get(2)), "OK\ngreeting\nhello\n");
 
         shell("feature:install kvorum-rocksdb");
         await(() -> shell("kvorum:storage list"), "rocksdb");

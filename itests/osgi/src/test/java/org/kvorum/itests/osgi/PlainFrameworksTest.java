@@ -68,9 +68,20 @@ class PlainFrameworksTest {
             var client = new JsonClient(seat.clientUrl());
             assertThat(client.put("greeting", "hello")).contains("\"revision\":\"2\"");
             assertThat(client.range("greeting")).contains(JsonClient.base64("hello"));
+            assertHasTheOptionalParts(client);
         } finally {
             kill(framework.toHandle());
         }
+    }
+
+    /** A member starts without these parts, so the resolver does not add them. They may start after the member. */
+    private static void assertHasTheOptionalParts(JsonClient client) {
+        var name = "{\"name\":\"" + JsonClient.base64("job") + "\"}";
+        var await = Await.every(50).atMost(KvorumFramework.TIMEOUT);
+        // The key of a lock begins with its name.
+        await.untilAsserted(
+                () -> assertThat(client.post("/v3/lock/lock", name)).contains("\"key\":\"" + JsonClient.base64("job")));
+        await.untilAsserted(() -> assertThat(client.get("/metrics")).contains("etcd_server_has_leader 1"));
     }
 
     /** Kills the children first, so that each parent can reap them. */
