@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Message.Append;
+import org.kvorum.raft.Message.InstallSnapshot;
 import org.kvorum.raft.Message.TimeoutNow;
 import org.kvorum.raft.Message.VoteRequest;
 import org.kvorum.raft.Message.VoteResponse;
@@ -139,6 +140,67 @@ class ElectionsTest {
         node.tick(9);
         assertThat(node.role()).isEqualTo(RaftRole.LEADER);
         node.tick(1);
+        assertThat(node.role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    @Test
+    void voteBindsAlsoInATransferAndAfterTheLeaderIsForgotten() {
+        assertThat(grants(2, 5, false)).isTrue();
+        node.following().raft.forgetLeader();
+        assertThat(node.step(new VoteRequest(1, 3, 5, 4, 4, false, true)))
+                .containsExactly(new VoteResponse(3, 1, 5, false, false));
+    }
+
+    /** The acceptance of these entries is sent when they are written, also after a vote in a later term. */
+    @ParameterizedTest
+    @CsvSource({"9, 4, false", "5, 5, false", "6, 5, true"})
+    void entriesThatAreBeingWrittenCountInAVote(long index, long term, boolean granted) {
+        node.raft.step(new Append(1, 2, 5, 4, 4, List.of(Node.entry(5, 5), Node.entry(5, 6)), 0));
+        assertThat(node.step(new VoteRequest(1, 3, 6, index, term, false, true)))
+                .contains(new VoteResponse(3, 1, 6, false, granted));
+    }
+
+    @Test
+    void transfereeCampaignsOnlyIfAnyCandidateCould() {
+        var timeoutNow = new TimeoutNow(1, 2, 5);
+        node.step(new Append(1, 2, 5, 4, 4, List.of(new Entry(5, 5, EntryType.CONF_CHANGE, Bytes.EMPTY)), 5));
+        assertThat(node.raft.step(timeoutNow)).isEqualTo(Outcome.CONF_CHANGE_NOT_APPLIED);
+
+        var learner = new Node();
+        learner.change(ConfChangeType.ADD_LEARNER_NODE, 1);
+        assertThat(learner.raft.step(timeoutNow)).isEqualTo(Outcome.NOT_A_VOTER);
+
+        var restoring = new Node().raft;
+        restoring.step(new InstallSnapshot(1, 2, 5, Node.snapshot(9, 5)));
+        assertThat(restoring.step(timeoutNow)).isEqualTo(Outcome.NOT_A_VOTER);
+    }
+
+    @Test
+    void preVoteCountsOnlyTheFirstResponseOfEachVoterToIt() {
+        node.raft.campaign();
+        node.flush();
+        node.step(new VoteResponse(1, 2, 5, false, true));
+        node.step(new VoteResponse(1, 4, 6, true, true));
+        node.step(new VoteResponse(1, 3, 5, true, false));
+        node.step(new VoteResponse(1, 3, 6, true, true));
+        assertThat(node.role()).isEqualTo(RaftRole.PRE_CANDIDATE);
+        node.step(new VoteResponse(1, 2, 6, true, true));
+        assertThat(node.role()).isEqualTo(RaftRole.CANDIDATE);
+    }
+
+    @Test
+    void candidateOffersEntriesThatAreBeingWritten() {
+        node.raft.step(new Append(1, 2, 5, 4, 4, List.of(Node.entry(5, 5)), 0));
+        assertThat(node.step(new TimeoutNow(1, 2, 5))).contains(new VoteRequest(3, 1, 6, 5, 5, false, true));
+    }
+
+    @Test
+    void leaderRestartsTheWaitOfADecliningMember() {
+        node.raft.declineLeadership(true);
+        for (int i = 0; i < 4; i++) {
+            node.step(new VoteRequest(1, 2, 5, 0, 0, false, false));
+        }
+        node.following().tick(20);
         assertThat(node.role()).isEqualTo(RaftRole.FOLLOWER);
     }
 }

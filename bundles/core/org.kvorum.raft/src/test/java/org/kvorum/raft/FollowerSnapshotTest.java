@@ -61,4 +61,22 @@ class FollowerSnapshotTest {
         raft.appended(second);
         assertThat(raft.campaign()).isEqualTo(Outcome.ACCEPTED);
     }
+
+    /** The state machine still has the voters 1 to 3. */
+    @Test
+    void votesAreCountedInTheMembershipOfTheSnapshot() {
+        var node = new Node();
+        var five = ConfState.of(List.of(1L, 2L, 3L, 4L, 5L), List.of());
+        node.step(new InstallSnapshot(1, 2, 5, new Snapshot(9, 5, five, Bytes.EMPTY)));
+        assertThat(node.leading().role()).isEqualTo(RaftRole.CANDIDATE);
+        node.step(new Message.VoteResponse(1, 5, 6, false, true));
+        assertThat(node.role()).isEqualTo(RaftRole.LEADER);
+    }
+
+    @Test
+    void jointConfigurationIsRefused() {
+        var joint = new ConfState(List.of(1L, 2L), List.of(), List.of(2L, 3L), List.of(), false);
+        assertThatThrownBy(() -> receive(5, new Snapshot(9, 5, joint, Bytes.EMPTY)))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.raft.Node.config;
 import static org.kvorum.raft.Node.entry;
 
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Message.Append;
 import org.kvorum.raft.Message.AppendAccepted;
+import org.kvorum.raft.Message.Heartbeat;
 import org.kvorum.raft.Message.HeartbeatResponse;
 import org.kvorum.raft.Message.Propose;
 import org.kvorum.raft.Message.ReadIndex;
@@ -172,5 +174,196 @@ class LeaderTest {
         assertThat(propose(1)).isEqualTo(Outcome.LEADER_TRANSFER);
         node.tick(1);
         assertThat(propose(1)).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    /** Otherwise two changes could be in progress, and their quorums need not overlap. */
+    @Test
+    void newLeaderWaitsForAnUncommittedChangeOfItsPredecessor() {
+        var heir = new Node();
+        heir.step(new Append(1, 2, 5, 4, 4, List.of(new Entry(5, 5, EntryType.CONF_CHANGE, RaftCodec.encode(ADD))), 4));
+        heir.raft.applied(4);
+        heir.leading();
+        var removal = new ConfChange(0, ConfChangeType.REMOVE_NODE, 3, Bytes.EMPTY);
+        assertThat(heir.raft.proposeConfChange(removal)).isEqualTo(Outcome.CONF_CHANGE_REFUSED);
+        heir.step(new AppendAccepted(1, 2, 6, 6));
+        assertThat(heir.raft.proposeConfChange(removal)).isEqualTo(Outcome.CONF_CHANGE_REFUSED);
+        heir.raft.applyConfChange(ADD);
+        heir.raft.applied(5);
+        assertThat(heir.raft.proposeConfChange(removal)).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
+    void lastVoterCannotBeRemoved() {
+        accept(2, 5);
+        raft.applied(5);
+        node.change(ConfChangeType.REMOVE_NODE, 2);
+        node.change(ConfChangeType.REMOVE_NODE, 3);
+        assertThat(raft.proposeConfChange(new ConfChange(0, ConfChangeType.REMOVE_NODE, 1, Bytes.EMPTY)))
+                .isEqualTo(Outcome.CONF_CHANGE_REFUSED);
+    }
+
+    @Test
+    void learnerNeitherCommitsNorKeepsTheLeader() {
+        accept(4, 5);
+        assertThat(raft.hardState().commit()).isZero();
+        node.tick(10);
+        assertThat(raft.softState()).isEqualTo(new SoftState(0, RaftRole.FOLLOWER));
+        assertThat(raft.hardState()).isEqualTo(new HardState(6, 1, 0));
+    }
+
+    @Test
+    void demotedLeaderTransfersLeadership() {
+        accept(2, 5);
+        node.change(ConfChangeType.ADD_LEARNER_NODE, 1);
+        assertThat(propose(1)).isEqualTo(Outcome.NOT_A_VOTER);
+        assertThat(asksWithin(1)).isTrue();
+        assertThat(node.role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    @Test
+    void slowLogIsNotStuck() {
+        var writes = new ArrayDeque<Ready>();
+        for (long index = 6; index < 12; index++) {
+            propose(0);
+            writes.add(raft.ready());
+            raft.step(new AppendAccepted(1, 2, 6, index));
+            raft.step(new AppendAccepted(1, 3, 6, index));
+        }
+        for (var write : writes) {
+            raft.appended(write);
+            raft.step(new HeartbeatResponse(1, 2, 6, Bytes.EMPTY));
+            node.tick(10);
+            assertThat(raft.status().transferee()).isZero();
+        }
+    }
+
+    /** The others cannot commit either, so none of them would be a better leader. */
+    @Test
+    void logIsNotStuckWhileNothingElseCommits() {
+        accept(2, 5);
+        propose(1);
+        for (int i = 0; i < 30; i++) {
+            raft.step(new HeartbeatResponse(1, 2, 6, Bytes.EMPTY));
+            raft.tick();
+            assertThat(raft.status().transferee()).isZero();
+        }
+    }
+
+    @Test
+    void refusedProposalIsNotAppended() {
+        raft.transferLeadership(2);
+        assertThat(propose(1)).isEqualTo(Outcome.LEADER_TRANSFER);
+        assertThat(raft.step(new Propose(1, 2, List.of(entry(0, 0))))).isEqualTo(Outcome.LEADER_TRANSFER);
+        assertThat(node.log.lastIndex()).isEqualTo(5);
+    }
+
+    @Test
+    void backlogShrinksOnlyByWhatIsApplied() {
+        accept(2, 5);
+        raft.applied(5);
+        propose(4);
+        accept(2, 6);
+        propose(6);
+        raft.applied(6);
+        assertThat(propose(5)).isEqualTo(Outcome.TOO_MUCH_UNCOMMITTED);
+        assertThat(propose(4)).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
+    void onlyAVoterIsATransferee() {
+        assertThat(raft.transferLeadership(4)).isEqualTo(Outcome.NOT_A_VOTER);
+        assertThat(raft.transferLeadership(2)).isEqualTo(Outcome.ACCEPTED);
+        assertThat(raft.transferLeadership(2)).isEqualTo(Outcome.IGNORED);
+        node.change(ConfChangeType.ADD_LEARNER_NODE, 2);
+        assertThat(raft.status().transferee()).isZero();
+    }
+
+    @Test
+    void decliningLeaderKeepsItsTransfereeForATimeout() {
+        accept(2, 5);
+        accept(3, 5);
+        raft.transferLeadership(3);
+        raft.declineLeadership(true);
+        assertThat(raft.status().transferee()).isEqualTo(3);
+        node.tick(9);
+        raft.reportUnreachable(4);
+        assertThat(raft.status().transferee()).isEqualTo(3);
+    }
+
+    @Test
+    void restOfADecliningLeaderBeginsWithItsLastRequest() {
+        accept(2, 5);
+        assertThat(asksWithin(20)).isFalse();
+        raft.declineLeadership(true);
+        assertThat(asksWithin(1)).isTrue();
+        assertThat(asksWithin(38)).isFalse();
+    }
+
+    @Test
+    void silentVoterIsNoSuccessor() {
+        accept(2, 4);
+        accept(3, 5);
+        asksWithin(10);
+        raft.declineLeadership(true);
+        assertThat(raft.status().transferee()).isEqualTo(2);
+    }
+
+    @Test
+    void receiverOfASnapshotIsNoSuccessor() {
+        accept(3, 5);
+        node.log.createSnapshot(5, Node.MEMBERS, Bytes.EMPTY);
+        node.log.compact(5);
+        accept(2, 1);
+        raft.reportUnreachable(3);
+        raft.preferSuccessors(Set.of(2L), false);
+        raft.declineLeadership(true);
+        assertThat(raft.status().transferee()).isZero();
+    }
+
+    @Test
+    void eachTransferOfACutOffLeaderWaitsHalfATimeout() {
+        raft.preferSuccessors(Set.of(2L), true);
+        raft.transferLeadership(3);
+        node.tick(4);
+        raft.transferLeadership(2);
+        assertThat(asksWithin(4)).isFalse();
+        assertThat(asksWithin(1)).isTrue();
+    }
+
+    @Test
+    void reportsAboutARemovedMemberAreIgnored() {
+        node.change(ConfChangeType.REMOVE_NODE, 3);
+        raft.reportSnapshot(3, true);
+        raft.reportUnreachable(3);
+        assertThat(raft.status().peers()).containsOnlyKeys(1L, 2L, 4L);
+    }
+
+    /** Entry 5 is committed. Member 2 also has entry 6, which is not on the leader's disk. Member 3 has less. */
+    @Test
+    void heartbeatCommitsOnlyWhatIsCommittedAndMatches() {
+        accept(3, 2);
+        accept(2, 5);
+        propose(1);
+        raft.step(new AppendAccepted(1, 2, 6, 6));
+        raft.tick();
+        assertThat(raft.ready().messages())
+                .contains(new Heartbeat(2, 1, 6, 5, Bytes.EMPTY), new Heartbeat(3, 1, 6, 2, Bytes.EMPTY));
+    }
+
+    @Test
+    void lostAppendIsNoticedBeforeTheOwnWriteEnds() {
+        accept(2, 5);
+        propose(1);
+        raft.ready();
+        raft.step(new HeartbeatResponse(1, 2, 6, Bytes.EMPTY));
+        assertThat(raft.ready().messages()).containsExactly(new Append(2, 1, 6, 6, 6, List.of(), 5));
+    }
+
+    @Test
+    void membershipChangeDoesNotDelayTheQuorumCheck() {
+        node.tick(9);
+        node.change(ConfChangeType.REMOVE_NODE, 4);
+        node.tick(1);
+        assertThat(node.role()).isEqualTo(RaftRole.FOLLOWER);
     }
 }

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.bytes.Bytes;
 
 class RaftLogTest {
@@ -240,5 +243,54 @@ class RaftLogTest {
         small.loadEntries(List.of(entry(4, 2)));
         assertThat(small.term(1)).isEqualTo(2);
         assertThat(small.term(2)).isEqualTo(4);
+    }
+
+    @Test
+    void snapshotReplacesTheTermsOfEvictedEntries() {
+        var small = new Node(Node.config(), 0).log;
+        small.loadSnapshot(Node.snapshot(1, 3));
+        small.loadEntries(List.of(entry(4, 2)));
+        assertThat(small.term(2)).isEqualTo(4);
+    }
+
+    @Test
+    void ownSnapshotMustBeDurable() {
+        log.append(entry(1, 6));
+        log.submit(1);
+        assertThatThrownBy(() -> log.createSnapshot(6, MEMBERS, Bytes.EMPTY))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void entryThatIsReplacedWhileItIsLentIsNotRead(boolean bySnapshot) {
+        var small = new Node(Node.config(), 0).log;
+        small.lend(2, List.of(entry(2, 2), entry(4, 3)), () -> {
+            if (bySnapshot) {
+                small.install(Node.snapshot(2, 3));
+            }
+            small.append(entry(5, 3));
+            small.written(small.submit(5), Optional.empty(), 5);
+            assertThat(small.fetch(3)).isFalse();
+        });
+    }
+
+    /** The checksums are a ring, in which the truncated entries have overwritten those of the first entries. */
+    @Test
+    void truncationLeavesNoWrongChecksum() {
+        var small = new RaftLog(0);
+        for (int index = 1; index <= RaftLog.CHECKSUMS_MAX + 5; index++) {
+            small.loadEntries(List.of(entry(2, index)));
+        }
+        small.loadEntries(List.of(entry(3, RaftLog.CHECKSUMS_MAX)));
+        assertThat(small.evictedChecksum(3)).isZero();
+        small.loadEntries(List.of(entry(4, 3)));
+        assertThat(small.evictedChecksum(3)).isEqualTo(entry(4, 3).checksum());
+    }
+
+    @Test
+    void checksumIgnoresTheDataOfTheFirstTerm() {
+        assertThat(entry(1, 1).checksum()).isZero();
+        assertThat(entry(2, 1).checksum()).isNotZero();
     }
 }

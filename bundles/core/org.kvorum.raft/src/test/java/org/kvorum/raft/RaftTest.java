@@ -262,4 +262,42 @@ class RaftTest {
         assertThat(new Raft(RaftConfig.of(2, new Random(1)), log).isSoleVoter()).isFalse();
         assertThat(new Node().raft.isSoleVoter()).isFalse();
     }
+
+    @Test
+    void loadedSnapshotCountsAsApplied() {
+        log.loadSnapshot(Node.snapshot(9, 4));
+        assertThat(new Raft(Node.config(), log).status().applied()).isEqualTo(9);
+    }
+
+    @Test
+    void appliedIndexIsAwaitedWithoutALeaderAndWhileEntriesWait() {
+        var node = new Node(Node.config().withBacklog(0, 1));
+        assertThat(node.raft.awaitsApplied()).isTrue();
+        assertThat(node.following().raft.awaitsApplied()).isFalse();
+        node.step(new Message.Heartbeat(1, 2, 5, 2, Bytes.EMPTY));
+        assertThat(node.raft.awaitsApplied()).isTrue();
+    }
+
+    @Test
+    void uncommittedEntryCannotBeApplied() {
+        assertThatThrownBy(() -> new Node().raft.applied(1)).hasMessageContaining("beyond the commit index");
+    }
+
+    @Test
+    void commitIndexIsSavedAlthoughNothingCanBeApplied() {
+        var node = new Node(Node.config().withBacklog(0, 1));
+        node.step(new Message.Heartbeat(1, 2, 5, 1, Bytes.EMPTY));
+        node.log.commitTo(2);
+        assertThat(node.raft.hasReady()).isTrue();
+    }
+
+    @Test
+    void emptyBatchIsNotForwarded() {
+        assertThat(new Node().following().raft.propose(List.of())).isEqualTo(Outcome.IGNORED);
+    }
+
+    @Test
+    void statusCountsEvictedEntries() {
+        assertThat(new Node(Node.config(), 0).raft.status().firstIndex()).isOne();
+    }
 }

@@ -34,6 +34,7 @@ class ReplicationTest {
         "reject 4 1 0,                             PROBE 0 2 0 1+1",
         "reject 4 4 0,                             PROBE 0 4 0 3+1",
         "reject 4 4 2,                             PROBE 0 3 0 2+1",
+        "reject 4 1 2,                             PROBE 0 2 0 1+1",
         "reject 4 3 4,                             PROBE 0 4 0 3+1",
         "reject 4 4 1,                             PROBE 0 1 0 0+1",
         "accept 2; unreachable; accept 1,          PROBE 2 3 0",

@@ -2,6 +2,7 @@
 package org.kvorum.raft.simulation;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.kvorum.raft.BootstrapEntries;
@@ -18,19 +19,44 @@ final class Disk {
     private final List<Entry> entries = new ArrayList<>();
     private StateMachine checkpoint = new StateMachine();
 
+    /** The Readies that are written but not synced. The next fsync covers them, and a crash may lose them. */
+    private final List<Ready> unsynced = new ArrayList<>();
+
     void found(BootstrapEntries bootstrap) {
         append(bootstrap.entries());
         hardState = bootstrap.hardState();
     }
 
+    /** Writes the Ready, and syncs only if it asks for that. */
     void write(Ready ready) {
+        unsynced.add(ready);
+        if (ready.mustSync()) {
+            unsynced.forEach(this::persist);
+            unsynced.clear();
+        }
+    }
+
+    /**
+     * Simulates a power failure. Of the unsynced Readies and those that are still being written, any first part
+     * survives. It may end within the entries of a Ready.
+     */
+    void crash(Collection<Ready> writing, RandomGenerator random) {
+        unsynced.addAll(writing);
+        int survivors = random.nextInt(unsynced.size() + 1);
+        unsynced.subList(0, survivors).forEach(this::persist);
+        if (survivors < unsynced.size()) {
+            persistPartly(unsynced.get(survivors), random);
+        }
+        unsynced.clear();
+    }
+
+    private void persist(Ready ready) {
         ready.snapshot().ifPresent(this::install);
         append(ready.entries());
         ready.hardState().ifPresent(state -> hardState = state);
     }
 
-    /** Simulates a power failure during a write: only the first entries are on disk. */
-    void writePartly(Ready ready, RandomGenerator random) {
+    private void persistPartly(Ready ready, RandomGenerator random) {
         if (ready.snapshot().isEmpty() && !ready.entries().isEmpty()) {
             append(ready.entries().subList(0, random.nextInt(ready.entries().size() + 1)));
         }
@@ -69,6 +95,13 @@ final class Disk {
 
     long lastIndex() {
         return base.index() + entries.size();
+    }
+
+    /** Returns whether the entry is synced, or a snapshot that includes its index. */
+    boolean has(Entry entry) {
+        return entry.index() <= base.index()
+                || (entry.index() <= lastIndex()
+                        && entries.get((int) (entry.index() - base.index() - 1)).equals(entry));
     }
 
     HardState hardState() {

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft.simulation;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftRole;
+import org.kvorum.raft.RaftStatus;
 
 /** Checks the rules that must always hold, using the complete history of all members. */
 final class Invariants {
@@ -17,6 +21,7 @@ final class Invariants {
     private final Map<Ballot, Long> votes = new HashMap<>();
     private final TreeMap<Long, Committed> committed = new TreeMap<>();
     private final Map<Long, Long> stateAt = new HashMap<>();
+    private final Map<Long, Disk> disks = new HashMap<>();
 
     private record Position(long index, long term) {}
 
@@ -26,6 +31,14 @@ final class Invariants {
     private record Committed(Entry entry, long inTerm) {}
 
     private record Ballot(long voter, long term) {}
+
+    void watch(long id, Disk disk) {
+        disks.put(id, disk);
+    }
+
+    private Disk disk(long id) {
+        return Objects.requireNonNull(disks.get(id));
+    }
 
     /**
      * Log matching: if two entries have the same index and term, they are equal, and so are all entries before them.
@@ -42,6 +55,22 @@ final class Invariants {
         check(known == null || known.entry().equals(entry), () -> "committed " + entry + " but also " + known);
     }
 
+    /** A leader commits only up to an entry of its own term that a quorum of the voters has synced. */
+    void leaderCommitted(Entry entry, RaftStatus leader) {
+        var voters = leader.confState().voters();
+        long copies = voters.stream().filter(id -> disk(id).has(entry)).count();
+        check(
+                entry.term() == leader.hardState().term() && voters.size() < 2 * copies,
+                () -> "committed " + entry + " with " + copies + " synced copies: " + leader);
+    }
+
+    /** A leader appends a membership change only after it has applied all earlier ones. */
+    void changeAppended(Entry change, Collection<Entry> unapplied) {
+        check(
+                unapplied.stream().allMatch(entry -> entry.type() == EntryType.NORMAL),
+                () -> "appended " + change + " before an earlier change was applied: " + unapplied);
+    }
+
     /** Members with the same applied index have the same state. */
     void applied(StateMachine state) {
         var known = stateAt.putIfAbsent(state.applied(), state.hash());
@@ -50,13 +79,15 @@ final class Invariants {
 
     /**
      * Election safety and leader completeness: a term has at most one leader, and it has all entries that were
-     * committed in earlier terms.
+     * committed in earlier terms. Its own vote is durable.
      */
     void leads(SimulatedMember member) {
         long term = member.status().hardState().term();
         var known = leaderOfTerm.putIfAbsent(term, member.id());
         check(known == null || known == member.id(), () -> "leaders " + member.id() + ", " + known + " in " + term);
         if (known == null) {
+            var own = votes.get(new Ballot(member.id(), term));
+            check(own != null && own == member.id(), () -> "leader of " + term + " but its durable vote is " + own);
             for (var earlier : committed.descendingMap().values()) {
                 if (earlier.inTerm() < term) {
                     var entry = earlier.entry();
@@ -73,12 +104,17 @@ final class Invariants {
 
     /**
      * A member votes for at most one candidate in a term, even after a restart, and sends the vote only after it is
-     * durable.
+     * durable. Likewise, it accepts an append only after the term and the entries are durable.
      */
     void sent(Message message) {
         if (message instanceof Message.VoteResponse vote && vote.granted() && !vote.preVote()) {
             var known = votes.get(new Ballot(vote.from(), vote.term()));
             check(known != null && known == vote.to(), () -> "vote " + vote + " but durable is " + known);
+        } else if (message instanceof Message.AppendAccepted accepted) {
+            var disk = disk(accepted.from());
+            check(
+                    accepted.term() <= disk.hardState().term() && accepted.index() <= disk.lastIndex(),
+                    () -> accepted + " but durable are " + disk.hardState() + " and index " + disk.lastIndex());
         }
     }
 

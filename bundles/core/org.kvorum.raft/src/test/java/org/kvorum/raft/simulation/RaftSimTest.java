@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,7 +21,6 @@ class RaftSimTest {
     private static final int SEEDS = 60;
 
     @Test
-    @Tag("full")
     void invariantsHoldWhateverHappens() {
         var seed = Long.getLong("kvorum.seed");
         if (seed != null) {

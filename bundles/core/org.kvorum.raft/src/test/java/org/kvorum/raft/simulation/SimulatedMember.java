@@ -19,6 +19,7 @@ import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.raft.RaftLog;
+import org.kvorum.raft.RaftRole;
 import org.kvorum.raft.RaftStatus;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
@@ -59,6 +60,7 @@ final class SimulatedMember {
         this.invariants = invariants;
         this.network = network;
         this.raft = new Raft(config, log);
+        invariants.watch(id, disk);
     }
 
     /** Makes this member one of the initial members of the cluster; this is on disk before the run starts. */
@@ -83,16 +85,10 @@ final class SimulatedMember {
         settle();
     }
 
-    /** Crashes. Any first part of a pending write may be on disk, although it was not acknowledged. */
+    /** Crashes. An acknowledged write is lost unless it was synced, and a pending one may be on disk. */
     void crash() {
         running = false;
-        int survivors = random.nextInt(writing.size() + 1);
-        for (int i = 0; i < survivors; i++) {
-            disk.write(writing.remove());
-        }
-        if (!writing.isEmpty()) {
-            disk.writePartly(writing.remove(), random);
-        }
+        disk.crash(writing, random);
         writing.clear();
         applying.clear();
         reads.clear();
@@ -133,7 +129,7 @@ final class SimulatedMember {
             return fetched;
         }
         disk.write(ready);
-        ready.hardState().ifPresent(durable -> invariants.voted(id, durable));
+        invariants.voted(id, disk.hardState());
         raft.appended(ready);
         ready.messagesAfterAppend().forEach(this::send);
         ready.snapshot().ifPresent(applying::add);
@@ -215,6 +211,10 @@ final class SimulatedMember {
             }
         }
         invariants.progressed(this, before);
+        var newest = view.get(commit);
+        if (before < commit && newest != null && raft.softState().role() == RaftRole.LEADER) {
+            invariants.leaderCommitted(newest, raft.status());
+        }
     }
 
     private void restoreView(Snapshot snapshot) {
@@ -226,6 +226,10 @@ final class SimulatedMember {
     private void appendView(Entry entry) {
         view.tailMap(entry.index(), true).clear();
         invariants.appended(viewTerm(entry.index() - 1), entry);
+        if (entry.type() == EntryType.CONF_CHANGE && raft.softState().role() == RaftRole.LEADER) {
+            invariants.changeAppended(
+                    entry, view.tailMap(state.applied(), false).values());
+        }
         view.put(entry.index(), entry);
     }
 
