@@ -36,4 +36,18 @@ final class InboxTest {
         var entry = Entry.normal(1, index + 1, Bytes.wrap(new byte[10_000]));
         return new Message.Append(1, 2, 1, index, Math.min(1, index), List.of(entry), 0);
     }
+
+    @Test
+    void heartbeatsPassWhileAppendsAreDropped() {
+        var raft = new Raft(RaftConfig.of(1, new Random(1)), new RaftLog());
+        var inbox = new Inbox(100_000, () -> {});
+        inbox.offer(appendAfter(0));
+        inbox.offer(new Message.Heartbeat(1, 2, 1, 0, Bytes.EMPTY));
+
+        inbox.drain(new ProposalIntake(1, raft, 1, leader -> false), raft, 0);
+
+        var ready = raft.ready();
+        assertThat(ready.entries()).isEmpty();
+        assertThat(ready.messages()).containsExactly(new Message.HeartbeatResponse(2, 1, 1, Bytes.EMPTY));
+    }
 }

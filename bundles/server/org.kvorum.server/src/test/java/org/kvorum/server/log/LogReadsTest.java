@@ -50,6 +50,21 @@ final class LogReadsTest {
         assertThat(failures).singleElement().isExactlyInstanceOf(IOException.class);
     }
 
+    @Test
+    void theWalKeepsEvictedEntriesUntilTheyAreCompacted() {
+        var retained = new ArrayList<Object>();
+        var recorder = (Wal) Proxy.newProxyInstance(
+                Wal.class.getClassLoader(),
+                new Class<?>[] {Wal.class},
+                (proxy, method, arguments) -> retained.add(arguments[0]));
+        var recorded = new LogReads(log, recorder, Runnable::run, failures::add);
+        assertThat(recorded.retain()).isFalse();
+        log.createSnapshot(2, ConfState.EMPTY, Bytes.EMPTY);
+        log.compact(2);
+        assertThat(recorded.retain()).isTrue();
+        assertThat(retained).containsExactly(1L, Long.MAX_VALUE);
+    }
+
     private void read(int ticks, long applied) {
         for (int i = 0; i < ticks; i++) {
             assertThat(log.fetch(1)).isFalse();

@@ -20,7 +20,9 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.raft.ConfState;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
+import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.raft.RaftLog;
@@ -33,6 +35,7 @@ final class LogWriterTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Runnable> timers = new ArrayList<>();
     private final List<String> calls = new ArrayList<>();
+    private final List<HardState> savedStates = new ArrayList<>();
     private final RaftLog log = new RaftLog();
     private final Simulation background = new Simulation(1);
     private long savedCommit;
@@ -69,6 +72,7 @@ final class LogWriterTest {
                     }
                     if (method.getName().equals("append") && arguments[1] instanceof HardState state) {
                         savedCommit = state.commit();
+                        savedStates.add(state);
                     }
                     if (method.getName().equals("reclaim")) {
                         return --stepsToReclaim > 0;
@@ -161,5 +165,23 @@ final class LogWriterTest {
 
         background.runFor(Duration.ofMinutes(1));
         assertThat(calls).endsWith("purge", "reclaim", "reclaim", "reclaim");
+    }
+
+    @Test
+    void aVoteIsSyncedAlthoughTheLastReadyOfItsBatchNeedsNoSync() {
+        raft.step(new Message.VoteRequest(1, 2, 5, 0, 0, false, false));
+        writer.write(raft.ready());
+        raft.step(new Message.Heartbeat(1, 2, 5, 0, Bytes.EMPTY));
+        assertThat(step()).endsWith("append", "sync");
+    }
+
+    /** Otherwise the WAL would sync within the batch. */
+    @Test
+    void theHardStateFollowsAllEntriesOfItsBatch() {
+        raft.step(new Message.Append(1, 2, 5, 0, 0, List.of(Entry.normal(5, 1, Bytes.EMPTY)), 1));
+        writer.write(raft.ready());
+        raft.step(new Message.Append(1, 2, 5, 1, 5, List.of(Entry.normal(5, 2, Bytes.EMPTY)), 2));
+        step();
+        assertThat(savedStates).containsExactly(new HardState(5, 0, 2));
     }
 }

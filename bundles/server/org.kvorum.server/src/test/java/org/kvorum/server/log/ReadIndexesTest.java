@@ -26,13 +26,14 @@ final class ReadIndexesTest {
     private final Environment environment = simulation.newEnvironment("member");
     private final List<Bytes> asked = new ArrayList<>();
     private final EventLoop loop = environment.newEventLoop("raft", failure -> {});
+    private long revokesApplied = 1;
     private final ReadIndexes indexes = new ReadIndexes(
             loop,
             environment.ticker(),
             new RequestIds(1, environment.clock()),
             asked::add,
             () -> 1,
-            () -> 1,
+            () -> revokesApplied,
             Duration.ofMillis(1200),
             Metrics.none());
 
@@ -109,6 +110,18 @@ final class ReadIndexesTest {
         if (1 < inFlightMax && loss == 0) {
             assertThat(waits.getAverage() / 1e6 / roundTrip).isLessThan(1.25);
         }
+    }
+
+    /** Entry 1 is applied, and entry 2 is not. */
+    @ParameterizedTest
+    @CsvSource({"1, 1, true, true", "2, 1, false, false", "2, 2, false, true"})
+    void aReadWaitsForItsIndexAndARenewalOnlyForRevocations(long index, long revokes, boolean read, boolean renewed) {
+        revokesApplied = revokes;
+        var reads = List.of(indexes.read(), indexes.readLeases());
+        run(1);
+        loop.execute(() -> indexes.answered(List.of(new ReadState(index, asked.get(0)))));
+        run(600);
+        assertThat(reads).map(CompletableFuture::isDone).containsExactly(read, renewed);
     }
 
     private void run(int millis) {
