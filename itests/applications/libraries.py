@@ -215,7 +215,7 @@ def resume(case):
 def deletion(case):
     """Reads many keys, and deletes them in one revision: around the 1,000 events, 4 MiB and 8 MiB of LoopWatchHub."""
     client, second = Client(case).watch(case.prefix), Client(case).watch(case.prefix, previous=True)
-    shapes = [(100, 10), (1000, 10), (3000, 400), (350, 10_000)] + [(1001, 10_000)] * (case.client in UNLIMITED)
+    shapes = [(100, 10), (1000, 10), (10_000, 100), (350, 10_000)] + [(1001, 10_000)] * (case.client in UNLIMITED)
     for count, size in shapes:
         pairs = generate(case.prefix, count, size)
         for batch in batched(pairs, 128):

@@ -244,7 +244,9 @@ final class ClusterServicesTest {
                 .getServiceReferences(Supplier.class, "(kvorum.frameworks.count=*)")
                 .iterator()
                 .next();
-        assertThat(first.context().getService(list).get()).isIn(List.of("a"), List.of("a", "b"));
+        // On a busy machine, the lease of b may have expired before the cut, with its next registration on the way.
+        await("the list has only the first", () -> List.of("a")
+                .equals(first.context().getService(list).get()));
         relay.heal();
         await("the second is back", () -> has(first, "(kvorum.frameworks.count=2)") && has(second, connected));
     }
