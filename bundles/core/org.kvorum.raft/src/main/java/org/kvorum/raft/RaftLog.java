@@ -8,12 +8,16 @@ import java.util.Set;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The log of one member (paper, sections 5.3 and 7). Five positions divide it; any part may be empty:
+ * The log of one member (paper, sections 5.3 and 7). Six positions divide it; any part may be empty:
  *
  * <pre>
- * compacted |   evicted   |   durable, in memory   |  being written  |    new    |
- *            firstIndex    firstInMemory    durable         submitted   lastIndex
+ * compacted |   evicted   |   durable, in memory   |    written    | being written |    new    |
+ *            firstIndex    firstInMemory    durable     lastWritten       submitted   lastIndex
  * </pre>
+ *
+ * <p>Evicted entries are only on disk. Written entries are those of a write that completed after the term had changed,
+ * or after its last entry was replaced. They have reached the disk, but count as durable only when a later write
+ * completes: see {@link #written}. Usually there are none, and {@code lastWritten} is at or below {@code durable}.
  *
  * <p>The commit index lies anywhere from {@code firstIndex - 1} to {@code lastIndex}: a quorum may be faster than the
  * own disk. The server fills the log with the {@code load} methods before {@link Raft} starts. Later it reads and

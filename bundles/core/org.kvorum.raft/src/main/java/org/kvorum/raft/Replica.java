@@ -8,7 +8,7 @@ import org.kvorum.bytes.Bytes;
 /**
  * The leader's replication to one member (paper, section 5.3). A {@link Probe} finds where the logs agree, a
  * {@link Pipeline} sends the entries from there on, and a {@link SnapshotTransfer} replaces compacted ones. The leader
- * has a replica for itself, too, which sends nothing.
+ * has a replica for itself, too, which sends nothing. docs/internals/raft.md has the diagram of these modes.
  */
 final class Replica {
     private final Consensus consensus;

@@ -7,8 +7,8 @@
  *
  * <p>Comments cite the "paper", <i>In Search of an Understandable Consensus Algorithm (Extended Version)</i> by Ongaro
  * and Ousterhout, and the "thesis", <i>Consensus: Bridging Theory and Practice</i> by Ongaro. "Own rule" marks what
- * Kvorum adds to these and to etcd. As in etcd, a membership change takes effect when it is applied; in the thesis
- * (section 4.1), it does when it is appended.
+ * Kvorum adds to these and to etcd; docs/internals/raft.md lists these rules. As in etcd, a membership change takes
+ * effect when it is applied; in the thesis (section 4.1), it does when it is appended.
  */
 @Export(attribute = {"x-internal:=true", Internal.MODULES})
 @Version("0.1.0")

@@ -13,7 +13,15 @@ import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Snapshot;
 
-/** Decides which entries stay in the log. Raft loop. */
+/**
+ * Decides how far the log is compacted. Raft loop.
+ *
+ * <p>After a snapshot, the log should be compacted up to a target index, {@code dueIndex}. A slow follower, or a member
+ * that is receiving a snapshot, may still need entries up to that index. To <em>spare</em> such a member means to keep
+ * these entries, so that it needs no further snapshot. The rest of the compaction follows when it has caught up.
+ *
+ * <p>An <em>evicted</em> entry is still part of the log, but only on disk: see {@link RaftLog}.
+ */
 final class LogRetention {
     /** The most bytes of evicted entries that the WAL keeps for slow followers and receivers of snapshots. */
     private static final long SPARED_BYTES_MAX = 4L << 30;
@@ -27,9 +35,10 @@ final class LogRetention {
     private final Raft raft;
     private final RaftLog log;
 
-    /** The index up to which the log would be compacted if no follower were behind. */
+    /** The target of the compaction: the log would be compacted up to this index if no follower were behind. */
     private long dueIndex;
 
+    /** Returns the index after which the receivers of snapshots need entries; {@link Long#MAX_VALUE} without any. */
     private LongSupplier neededAfter = () -> Long.MAX_VALUE;
 
     LogRetention(Raft raft, RaftLog log) {
@@ -44,6 +53,7 @@ final class LogRetention {
         return log.entries(from, end, SHOWN_BYTES_MAX);
     }
 
+    /** Returns the last entries on disk, to compare histories with a peer. Evicted ones are only fingerprints. */
     ConsensusLoop.Tail tail(int countMax) {
         long before = Math.max(log.firstIndex() - 1, log.writtenIndex() - countMax);
         long whole = Math.max(before + 1, log.firstInMemory());
@@ -83,7 +93,10 @@ final class LogRetention {
         log.compact(sparingFollowers(canSpare(unneeded) ? unneeded : covered));
     }
 
-    /** Removes the evicted entries that were kept for followers when these have caught up: no snapshot may follow. */
+    /**
+     * Compacts up to the target once the followers have caught up, if the log has evicted entries. Otherwise these
+     * would fill the disk until the next snapshot, which never comes in a cluster without writes.
+     */
     void tick() {
         if (log.firstIndex() <= dueIndex
                 && log.firstIndex() < log.firstInMemory()
@@ -93,11 +106,13 @@ final class LogRetention {
         }
     }
 
+    /** Returns whether the peer lacks entries up to the target, and can still get them from the log. */
     private boolean needsDueEntries(PeerStatus peer) {
-        // After a snapshot transfer, only the next index is in the log.
+        // Test the next index: after a snapshot transfer, the match is still below the start of the log.
         return peer.match() < dueIndex && log.firstIndex() <= peer.next();
     }
 
+    /** Returns whether the evicted entries after the index are small enough to keep them for a follower. */
     private boolean canSpare(long after) {
         return log.evictedBytesAfter(after) <= SPARED_BYTES_MAX;
     }

@@ -19,8 +19,15 @@ import org.kvorum.concurrent.Ticker;
 /**
  * The pending responses to proposals, by request id. Thread-safe. One periodic task ends those that have timed out.
  *
- * <p>Also knows which proposals an election has lost: see docs/internals/decisions/0017. That state belongs to the
- * loop.
+ * <p>Also knows which proposals must be made again after an election: see docs/internals/decisions/0017. That state
+ * belongs to the loop. A pending proposal is
+ *
+ * <ul>
+ *   <li><em>bound</em> if only the leader of one term may append it, so that it can only be an entry of that term;
+ *   <li><em>undecided</em> if it is bound to a term that has ended, and this member has not applied an entry of a later
+ *       term yet: it may still commit;
+ *   <li><em>lost</em> if it is bound, and still has no response after such an entry was applied: it can never commit.
+ * </ul>
  *
  * @param <T> the type of the response
  */
@@ -37,7 +44,7 @@ public final class Proposals<T> {
     /** The error of every later proposal after {@link #end}, {@code null} before. */
     private volatile @Nullable ErrorCode end;
 
-    /** The last proposal that was bound to a term, and that term. */
+    /** The request id of the last proposal that was bound to a term, and that term. */
     private long lastBoundId;
 
     private long lastBoundTerm;
@@ -50,10 +57,10 @@ public final class Proposals<T> {
         /** The term in which it was sent to the leader; 0 while it waits for that. */
         private long term;
 
-        /** Whether an election has lost it. */
+        /** Whether it was lost, so that the next attempt counts as a repetition in the metrics. */
         private boolean lost;
 
-        /** The proposal, if it can only be an entry of {@link #term}, and this member would see that entry. */
+        /** The proposal while it is bound to {@link #term}; {@code null} if it must not be proposed again. */
         private Proposal.@Nullable Tracked bound;
 
         Waiting(long deadlineNanos) {
@@ -109,15 +116,18 @@ public final class Proposals<T> {
         }
     }
 
-    /** Returns whether the last bound proposal belongs to an earlier term, and may still turn out to be lost. */
+    /**
+     * Returns whether the last bound proposal is undecided in the given term. Newer writes must then wait, or they
+     * would overtake it if it is lost.
+     */
     boolean isUndecidedBefore(long term) {
         var last = lastBoundTerm < term ? waiting.get(lastBoundId) : null;
         return last != null && last.bound != null;
     }
 
     /**
-     * Returns the proposals that can never commit, oldest first. They keep their deadlines. Fails those that are not
-     * repeatable. Loop only.
+     * Returns the lost proposals, oldest first, to propose them again. They keep their deadlines. Fails those that must
+     * not be proposed again ({@link Proposal.Tracked#repeatable}). Loop only.
      *
      * @param appliedTerm the term of an applied entry. The requests up to that entry must have their responses
      */
@@ -140,8 +150,8 @@ public final class Proposals<T> {
     }
 
     /**
-     * Never takes the proposals that were sent so far for lost, because a snapshot or a skipped entry may contain them.
-     * Loop only.
+     * Makes sure that no proposal that was sent so far is proposed again. Call it when this member installs a snapshot
+     * or skips an entry: a proposal may have committed there, although it has no response. Loop only.
      */
     public void unbindAll() {
         waiting.values().forEach(entry -> entry.bound = null);
