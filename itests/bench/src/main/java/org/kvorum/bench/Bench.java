@@ -12,57 +12,28 @@ import picocli.CommandLine.HelpCommand;
         mixinStandardHelpOptions = true,
         version = "kvorum bench 0.1",
         description = {
-            "Measures the throughput, latency and costs of a server with etcd's v3 API.",
-            "",
-            "The single loads (put, range, ...) need a running server. The comparisons (overview, compare,"
-                    + " cold-start, cold, etcd-tool, everyday, failover, backup, kubernetes, large) start Kvorum, and"
-                    + " etcd if you have it, on free loopback ports with fresh"
-                    + " data directories, one at a time, and stop them again.",
+            "Compares Kvorum with etcd, or with another build of Kvorum. Each command except fill starts the servers"
+                    + " itself, and prints a table in Markdown. The script `all` measures the tables of"
+                    + " docs/reference/benchmarks.md.",
             ""
         },
         footer = {
             "",
             "Examples:",
-            "  bench put --clients 1000 --connections 100 --server-pid $(pidof etcd)",
-            "  bench range --serializable --key-space 10000 --duration 20s",
-            "  bench put --rate 5000 --clients 500        open loop: latency as users of a steady stream see it",
-            "  bench fill --key-space 1000000 --value-size 256",
-            "  bench watch-fanout --watchers 10000 --streams 100",
-            "  bench overview --kvorum ./kvorum --etcd /usr/bin/etcd --markdown result.md",
-            "  bench compare --kvorum ./kvorum --etcd /usr/bin/etcd --rounds 5 --markdown result.md",
-            "  bench compare --members 3 --loads put-1000,put-1000-leader,range-1000 --etcd /usr/bin/etcd",
-            "  bench failover --etcd /usr/bin/etcd --faults kill,disk,loss --plot failover.png",
-            "  bench kubernetes --nodes 1000 --etcd /usr/bin/etcd",
-            "  bench large --gigabytes 1,5 --engines bbolt --etcd /usr/bin/etcd --temp DIRECTORY-ON-DISK",
-            "  bench engines --temp DIRECTORY-ON-DISK      the storage engines by themselves",
-            "  bench clients --endpoint http://127.0.0.1:2379      Kvorum's Java client and jetcd",
+            "  bench startup --etcd /usr/bin/etcd",
+            "  bench compare --loads put,read --kvorum-args=--storage-engine=xodus",
+            "  bench compare --loads watch-fanout --rounds 5 --build old=/opt/kvorum/bin/kvorum",
             "",
-            "Reading the numbers: on a machine where other things run, throughput and latency are theirs as much as"
-                    + " the server's; CPU per operation is the sound column. Each client has one request in flight: 1 client"
-                    + " shows the latency, 1,000 clients over 100 connections the capacity.",
             "Each command explains its options: bench COMMAND --help"
         },
         subcommands = {
-            LoadCommands.Put.class,
-            LoadCommands.Range.class,
-            LoadCommands.Txn.class,
-            LoadCommands.Fanout.class,
-            LoadCommands.LeaseGrant.class,
-            LoadCommands.KeepAlive.class,
-            LoadCommands.Fill.class,
             EtcdToolCommand.class,
             EverydayCommand.class,
-            CompareCommands.OverviewOfAll.class,
-            CompareCommands.Compare.class,
-            CompareCommands.ColdStart.class,
-            CompareCommands.ColdLoad.class,
-            SmallCommand.class,
-            CompareCommands.Loss.class,
-            BackupCommand.class,
+            StartupCommand.class,
+            CompareCommand.class,
             KubernetesCommand.class,
-            LargeCommand.class,
-            EnginesCommand.class,
-            ClientsCommand.class,
+            FailoverCommand.class,
+            FillCommand.class,
             HelpCommand.class
         })
 public final class Bench {
@@ -77,6 +48,7 @@ public final class Bench {
         return new CommandLine(new Bench())
                 .registerConverter(Duration.class, Durations::parse)
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setOverwrittenOptionsAllowed(true) // for `all --quick`
                 .setUsageHelpAutoWidth(true)
                 .setUsageHelpWidth(110)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {

@@ -12,13 +12,12 @@ import org.kvorum.bench.load.Result;
 final class ConsoleNarrator implements Narrator {
 
     private final ProgressLine line;
-    private final int rounds;
+
     private final List<String> complaints = new ArrayList<>();
     private String where = "";
 
-    ConsoleNarrator(ProgressLine line, int rounds) {
+    ConsoleNarrator(ProgressLine line) {
         this.line = line;
-        this.rounds = rounds;
     }
 
     List<String> complaints() {
@@ -26,7 +25,7 @@ final class ConsoleNarrator implements Narrator {
     }
 
     @Override
-    public void turn(ServerKind server, int round) {
+    public void turn(ServerKind server, int round, int rounds) {
         where = String.format(Locale.ROOT, "round %d of %d, %s", round + 1, rounds, server.name());
         line.prefix(where + ": ");
     }

@@ -14,9 +14,8 @@ final class Machine {
 
     static String describe() {
         int cores = Runtime.getRuntime().availableProcessors();
-        return cores + " cores of " + after("/proc/cpuinfo", "model name", "an unknown processor") + ", "
-                + memory() + " of memory, Linux " + first("/proc/sys/kernel/osrelease", "?") + ", Java "
-                + Runtime.version();
+        return cores + " cores of " + after("/proc/cpuinfo", "model name", "an unknown processor") + ", " + memory()
+                + " of memory, Linux " + first("/proc/sys/kernel/osrelease", "?");
     }
 
     /** Returns the type of a directory's file system. A journal changes the cost of an fsync. */

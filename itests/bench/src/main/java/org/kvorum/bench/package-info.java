@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The command line of the benchmark: one command for each load, and the commands that compare two servers. */
+/** The command line of the benchmark: a command for each kind of measurement. */
 @NullMarked
 package org.kvorum.bench;
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bench.h2.Method;
 import picocli.CommandLine;
@@ -17,55 +16,22 @@ class BenchTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    void aLoadIsRunAndReportedAsJson() throws Exception {
-        try (FakeEtcd server = new FakeEtcd().unary(Method.PUT.path(), request -> new byte[] {10, 0})) {
-            String endpoint = "http://" + server.start().address().getAddress().getHostAddress() + ":"
-                    + server.address().getPort();
-            String pid = Long.toString(ProcessHandle.current().pid());
-            assertThat(run(
-                            "put",
-                            "--endpoints",
-                            endpoint,
-                            "--clients=20",
-                            "--total=500",
-                            "--json",
-                            "--server-pid",
-                            pid))
-                    .isZero();
-            assertThat(out.toString())
-                    .contains("\"operations\":500", "\"clients\":20", "\"connections\":2", "\"errors\":{}")
-                    .contains("\"serverCpuMicrosPerOp\":", "\"serverRssKb\":", "\"p999Micros\":");
+    void fillWritesAHundredKeysInATransaction() throws Exception {
+        try (FakeEtcd server = new FakeEtcd().unary(Method.TXN.path(), request -> new byte[] {10, 0})) {
+            String endpoint = "http://127.0.0.1:" + server.start().address().getPort();
+
+            assertThat(run("fill", "--endpoint", endpoint, "--key-space=500")).isZero();
+            assertThat(err.toString()).contains("5 transactions");
         }
     }
 
     @Test
     void errorsAreShownAndMakeTheExitStatus() throws Exception {
         try (FakeEtcd server = new FakeEtcd().unary(Method.PUT.path(), request -> new byte[] {10, 0})) {
-            String endpoint = "127.0.0.1:" + server.start().address().getPort();
-            assertThat(run("lease-grant", "--endpoints", endpoint, "--total=2")).isOne();
-            assertThat(out.toString()).contains("errors          2  Unimplemented");
-        }
-    }
-
-    @Test
-    @Tag("full")
-    void comparesTheClientLibraries() throws Exception {
-        try (FakeEtcd server = new FakeEtcd()
-                .unary(Method.PUT.path(), request -> new byte[] {10, 0})
-                .unary(Method.RANGE.path(), request -> new byte[] {10, 0})
-                .streaming(Method.WATCH.path(), responses -> {
-                    // a header with revision 1, and "created"
-                    responses.onNext(new byte[] {10, 2, 24, 1, 24, 1});
-                    return FakeEtcd.silence(responses);
-                })) {
             String endpoint = "http://127.0.0.1:" + server.start().address().getPort();
 
-            assertThat(run("clients", "--endpoint", endpoint, "--duration=1ms", "--watches=1", "--rounds=1"))
-                    .as(err::toString)
-                    .isZero();
-            assertThat(out.toString())
-                    .contains("| Kvorum | jetcd |")
-                    .containsPattern("heap per watch, bytes( \\| [-0-9,]+){2}");
+            assertThat(run("fill", "--endpoint", endpoint, "--key-space=200")).isOne();
+            assertThat(err.toString()).contains("2 times Unimplemented");
         }
     }
 
@@ -79,9 +45,7 @@ class BenchTest {
     void everyCommandExplainsItself() {
         CommandLine bench = Bench.commandLine();
         assertThat(bench.getSubcommands())
-                .containsKeys("put", "range", "txn", "watch-fanout", "lease-grant", "lease-keepalive", "fill")
-                .containsKeys("compare", "cold-start", "failover", "engines")
-                .containsKeys("kubernetes", "large");
+                .containsKeys("etcd-tool", "everyday", "startup", "compare", "kubernetes", "failover", "fill");
         bench.getSubcommands().forEach((name, command) -> assertThat(command.getUsageMessage())
                 .contains("Usage: bench " + name));
     }

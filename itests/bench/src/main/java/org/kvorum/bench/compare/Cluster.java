@@ -3,10 +3,6 @@ package org.kvorum.bench.compare;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +13,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.kvorum.bench.h2.FirstResponses;
 import org.kvorum.bench.load.LeaderSearch;
 import org.kvorum.bench.load.ProcessUsage;
@@ -27,7 +22,7 @@ import org.kvorum.bench.load.Ticks;
  * A cluster of one or more members of one kind on this machine. The members keep their ports and their data when they
  * are stopped and started again. One thread at a time.
  */
-public final class Cluster implements AutoCloseable {
+final class Cluster implements AutoCloseable {
 
     private static final Duration READY_LIMIT = Duration.ofMinutes(10);
 
@@ -37,14 +32,6 @@ public final class Cluster implements AutoCloseable {
     private final Consumer<String> complaints;
     private final List<ServerProcess> members = new ArrayList<>();
     private long spawnedNanos;
-
-    /**
-     * The duration of a start, in milliseconds since the start of the first process.
-     *
-     * @param allMillis until every member has answered a linearizable read and, with several members, a put
-     * @param firstPutMillis until the first put was answered; for a single member the same as {@code allMillis}
-     */
-    record Start(double allMillis, double firstPutMillis) {}
 
     /**
      * Creates a cluster without starting it.
@@ -79,11 +66,6 @@ public final class Cluster implements AutoCloseable {
         return directory;
     }
 
-    /** Returns the arguments that say who a member is. */
-    List<String> identity(int index) {
-        return ServerKind.identity(dataDirectories().toList().get(index), seats.get(index), seats);
-    }
-
     String clientUrl(int index) {
         return seats.get(index).clientUrl();
     }
@@ -101,35 +83,11 @@ public final class Cluster implements AutoCloseable {
         return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), complaints);
     }
 
-    /** Starts a further member that was added, and returns at once. The caller stops it. */
-    ServerProcess join(Seat seat, Path home) throws IOException {
-        List<Seat> all = Stream.concat(seats.stream(), Stream.of(seat)).toList();
-        return ServerProcess.start(
-                kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, complaints);
-    }
-
-    /** Returns the value of a member's metric that has no labels. Does not work with TLS. */
-    double metric(int index, String name) throws IOException, InterruptedException {
-        URI page = URI.create(clientUrl(index) + "/metrics");
-        HttpRequest request = HttpRequest.newBuilder(page)
-                .version(HttpClient.Version.HTTP_1_1)
-                .timeout(READY_LIMIT)
-                .build();
-        return HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                .findFirst()
-                .orElseThrow(() -> new IOException(page + " has no metric " + name));
-    }
-
-    /** Returns the client addresses of the members, in the order of their seats. */
     int size() {
         return seats.size();
     }
 
+    /** Returns the client addresses of the members, in the order of their seats. */
     List<InetSocketAddress> addresses() {
         return members.stream().map(ServerProcess::address).toList();
     }
@@ -142,20 +100,19 @@ public final class Cluster implements AutoCloseable {
         return members.get(index);
     }
 
-    /** Waits until all members serve clients. */
-    Start awaitReady() throws IOException, InterruptedException {
+    /** Waits until all members serve clients. Returns the seconds since {@link #start}. */
+    double awaitReady() throws IOException, InterruptedException {
         boolean alone = members.size() == 1;
         try (FirstResponses answers =
                 alone ? FirstResponses.ofReads(addresses()) : FirstResponses.ofReadsAndPuts(addresses())) {
             CompletableFuture<Double> all = answers.all().thenApply(done -> sinceStart());
-            CompletableFuture<Double> put = alone ? all : answers.firstPut().thenApply(done -> sinceStart());
             await(all, members);
-            return new Start(all.join(), put.join());
+            return all.join();
         }
     }
 
     private double sinceStart() {
-        return (Ticks.nanos() - spawnedNanos) / 1e6;
+        return (Ticks.nanos() - spawnedNanos) / 1e9;
     }
 
     private static void await(CompletableFuture<?> answered, List<ServerProcess> members)
@@ -218,19 +175,12 @@ public final class Cluster implements AutoCloseable {
         return members.stream().flatMap(member -> member.usage().stream()).toList();
     }
 
-    /** Returns the members' data directories. */
-    Stream<Path> dataDirectories() {
-        return seats.stream().map(seat -> directory.resolve(seat.name()).resolve("data"));
-    }
-
-    /** Stops all members at the same time with SIGTERM, and returns the duration in milliseconds. */
-    double stop() throws InterruptedException {
-        long before = Ticks.nanos();
+    /** Stops all members at the same time with SIGTERM, and returns when they have ended. */
+    void stop() throws InterruptedException {
         members.forEach(ServerProcess::terminate);
         for (ServerProcess member : members) {
             member.awaitEnd();
         }
-        return (Ticks.nanos() - before) / 1e6;
     }
 
     /** Kills all members, and returns when they have ended. */

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.Keys;
-import org.kvorum.bench.load.PutLoad;
 import org.kvorum.bench.load.Values;
 
 /**
@@ -24,50 +23,54 @@ import org.kvorum.bench.load.Values;
  *
  * @param total the requests of each load with 1,000 clients
  */
-public record EtcdTool(Path program, int passes, int etcdPasses, int total, int keySpace) {
-    private static final Metric CPU = new Metric("CPU µs/op", 0);
-    private static final List<Metric> METRICS = List.of(Cold.THROUGHPUT, Cold.P99, CPU);
+public record EtcdTool(Path program, int passes, int etcdPasses, int total) {
     private static final Pattern REPORT = Pattern.compile("(?s)Requests/sec:\\s+(\\S+).* 99% in (\\S+) secs");
     private static final int VALUE_BYTES = 256;
+    private static final int KEYS = 100_000;
     private static final int WARM_PASSES = 3;
 
-    Measurements measurements() {
-        return new Measurements("load", METRICS);
+    public Measurements run(Comparison comparison) throws IOException, InterruptedException {
+        Measurements table = new Measurements("load", Metric.THROUGHPUT, Metric.CPU_PER_REQUEST);
+        comparison.eachTurn(3, cluster -> run(cluster, table, comparison.narrator()));
+        return table;
     }
 
-    void run(Cluster cluster, Measurements table, Narrator narrator) throws IOException, InterruptedException {
+    private void run(Cluster cluster, Measurements table, Narrator narrator) throws IOException, InterruptedException {
         cluster.start();
         cluster.awaitReady();
-        try (Engine engine = Engine.open(cluster.addresses(), 1, 1, Optional::empty, narrator)) {
-            engine.runAll(new PutLoad(new Keys("read/", 1), new Values(VALUE_BYTES, 1), true), 1);
+        try (Engine engine = Engine.open(cluster.addresses(), 1, Optional::empty, narrator)) {
+            engine.fill(new Keys("read/", 1), new Values(VALUE_BYTES, 1));
         }
         String server = cluster.kind().name();
-        int last = server.equals(ServerKind.ETCD) ? etcdPasses : passes;
-        var put = List.of("put", "--sequential-keys", "--key-space-size=" + keySpace, "--val-size=" + VALUE_BYTES);
+        int last = cluster.kind().isEtcd() ? etcdPasses : passes;
+        var put = List.of("put", "--sequential-keys", "--key-space-size=" + KEYS, "--val-size=" + VALUE_BYTES);
         var range = List.of("range", "read/0000000000", "--consistency=l");
-        Measurements warm = measurements();
+        Map<String, List<Map<Metric, Double>>> warm = new LinkedHashMap<>();
         for (int pass = 1; pass <= last; pass++) {
             for (List<String> load : List.of(put, range)) {
                 for (boolean many : List.of(false, true)) {
-                    String row = load.get(0) + (many ? "-1000" : "-1");
+                    String row = (load.equals(put) ? "put" : "read") + (many ? ", 1,000 clients" : ", one client");
                     Map<Metric, Double> values = measure(cluster, load, many);
-                    narrator.note(row + ", pass " + pass + ": " + Metric.describe(values));
+                    narrator.note(row + ", pass " + pass + " of " + last + ": " + Metric.describe(values));
                     if (pass == 1) {
-                        table.add(row + ", first pass", server, values);
+                        table.add("just started: " + row, server, values);
                     } else if (pass > last - WARM_PASSES) {
-                        warm.add(row + ", warm", server, values);
+                        warm.computeIfAbsent(row, key -> new ArrayList<>()).add(values);
                     }
                 }
             }
         }
-        Map<String, Map<Metric, Double>> medians = new LinkedHashMap<>();
-        for (Metric metric : METRICS) {
-            warm.medians(metric, server)
-                    .forEach((row, median) -> medians.computeIfAbsent(row, key -> new LinkedHashMap<>())
-                            .put(metric, median));
-        }
-        medians.forEach((row, values) -> table.add(row, server, values));
+        warm.forEach((row, each) -> table.add("warm: " + row, server, medians(each)));
         cluster.kill();
+    }
+
+    private static Map<Metric, Double> medians(List<Map<Metric, Double>> passes) {
+        Map<Metric, Double> medians = new LinkedHashMap<>();
+        for (Metric metric : passes.get(0).keySet()) {
+            List<Double> values = passes.stream().map(pass -> pass.get(metric)).toList();
+            medians.put(metric, Measurements.median(values).orElseThrow());
+        }
+        return medians;
     }
 
     private Map<Metric, Double> measure(Cluster cluster, List<String> load, boolean many)
@@ -95,7 +98,7 @@ public record EtcdTool(Path program, int passes, int etcdPasses, int total, int 
             tool.destroyForcibly();
         }
         Map<Metric, Double> values = parse(Files.readString(output));
-        values.put(CPU, (double) (cluster.cpuMicros() - before) / requests);
+        values.put(Metric.CPU_PER_REQUEST, (double) (cluster.cpuMicros() - before) / requests);
         return values;
     }
 
@@ -106,8 +109,8 @@ public record EtcdTool(Path program, int passes, int etcdPasses, int total, int 
             throw new IOException("benchmark reported errors, or no p99 latency:\n" + output);
         }
         Map<Metric, Double> values = new LinkedHashMap<>();
-        values.put(Cold.THROUGHPUT, Double.parseDouble(report.group(1)));
-        values.put(Cold.P99, 1e3 * Double.parseDouble(report.group(2)));
+        values.put(Metric.THROUGHPUT, Double.parseDouble(report.group(1)));
+        values.put(Metric.P99, 1e3 * Double.parseDouble(report.group(2)));
         return values;
     }
 }

@@ -9,15 +9,12 @@ import java.util.stream.IntStream;
 /** What happens to the leader of a cluster. */
 public enum Fault {
     KILL("leader killed"),
-    KILL_LOADED("leader killed, under load"),
-    TERM("leader stopped with SIGTERM"),
     PAUSE("leader paused"),
     ISOLATE("leader isolated"),
     DISK("leader's disk stalls"),
     MTU("leader's links drop packets above 1,400 bytes"),
     LOSS("leader's links lose 20 % of packets"),
-    LINK("link between leader and one follower cut"),
-    NONE("no fault, under load");
+    LINK("link between the leader and one follower cut");
 
     private final String title;
 
@@ -31,18 +28,14 @@ public enum Fault {
         this.title = title;
     }
 
-    public String title() {
+    String title() {
         return title;
-    }
-
-    boolean isUnderFullLoad() {
-        return this == KILL_LOADED || this == NONE;
     }
 
     /** Returns the members that have no fault. One cut link is the fault of neither of its members. */
     List<Integer> healthy(int members, int leader) {
         return IntStream.range(0, members)
-                .filter(member -> member != leader || this == LINK || this == NONE)
+                .filter(member -> member != leader || this == LINK)
                 .boxed()
                 .toList();
     }
@@ -50,7 +43,7 @@ public enum Fault {
     /** Returns why this machine cannot cause the fault, and what to do; empty if it can. */
     Optional<String> problem(Network network) throws IOException, InterruptedException {
         return switch (this) {
-            case KILL, KILL_LOADED, TERM, PAUSE, NONE -> Optional.empty();
+            case KILL, PAUSE -> Optional.empty();
             case ISOLATE, MTU, LOSS, LINK -> network.problem();
             case DISK -> stallProblem();
         };
@@ -60,15 +53,10 @@ public enum Fault {
     Active begin(Cluster cluster, int leader, Network network) throws IOException, InterruptedException {
         ServerProcess process = cluster.member(leader);
         List<Integer> peers = healthy(cluster.size(), leader);
-        Active nothing = () -> {};
         return switch (this) {
-            case KILL, KILL_LOADED -> {
+            case KILL -> {
                 process.kill();
-                yield nothing;
-            }
-            case TERM -> {
-                process.stop();
-                yield nothing;
+                yield () -> {};
             }
             case PAUSE -> {
                 Programs.run("kill -STOP " + process.pid());
@@ -79,7 +67,6 @@ public enum Fault {
             case MTU -> network.drop(Network.Packets.above(1_400), leader, peers);
             case LOSS -> network.drop(Network.Packets.random(20), leader, peers);
             case LINK -> network.drop(Network.Packets.ALL, leader, List.of((leader + 1) % cluster.size()));
-            case NONE -> nothing;
         };
     }
 

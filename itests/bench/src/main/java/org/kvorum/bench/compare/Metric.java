@@ -8,53 +8,39 @@ import java.util.OptionalDouble;
 import java.util.StringJoiner;
 
 /**
- * A column of a table.
+ * What a table shows in one column for each server.
  *
- * @param title the title with the unit
- * @param decimals the number of decimals to show
- * @param values the title of the metric that has the numbers, usually its own
- * @param shown which of a server's numbers to show
+ * @param title the title with the unit; empty if each row has its own unit
+ * @param worst whether the table shows the greatest number of all rounds, instead of the median
  */
-public record Metric(String title, int decimals, String values, Shown shown) {
+record Metric(String title, boolean worst) {
 
-    /** How to select one of several numbers. */
-    public enum Shown {
-        MEDIAN,
-        LEAST,
-        MOST
+    /** For a table with one column for each server. */
+    static final Metric VALUE = new Metric("");
+
+    static final Metric THROUGHPUT = new Metric("requests/s");
+    static final Metric P99 = new Metric("p99 in ms");
+    static final Metric CPU_PER_REQUEST = new Metric("CPU in µs/request");
+
+    Metric(String title) {
+        this(title, false);
     }
 
-    public Metric(String title, int decimals) {
-        this(title, decimals, title, Shown.MEDIAN);
-    }
-
-    /** Returns a column with the minimum of this metric. */
-    Metric least(String title) {
-        return new Metric(title, decimals, values, Shown.LEAST);
-    }
-
-    /** Returns a column with the maximum of this metric. */
-    Metric most(String title) {
-        return new Metric(title, decimals, values, Shown.MOST);
-    }
-
-    /** Returns the number to show. */
+    /** Returns the number that stands for those of all rounds. */
     OptionalDouble of(List<Double> numbers) {
-        return switch (shown) {
-            case MEDIAN -> Measurements.median(numbers);
-            case LEAST -> numbers.stream().mapToDouble(Double::doubleValue).min();
-            case MOST -> numbers.stream().mapToDouble(Double::doubleValue).max();
-        };
+        return worst ? numbers.stream().mapToDouble(Double::doubleValue).max() : Measurements.median(numbers);
     }
 
     /** Returns numbers with their titles, in one line. */
     static String describe(Map<Metric, Double> values) {
         StringJoiner line = new StringJoiner("; ");
-        values.forEach((metric, value) -> line.add(metric.title + " " + metric.format(value)));
+        values.forEach((metric, value) -> line.add((metric.title + " " + format(value)).strip()));
         return line.toString();
     }
 
-    String format(double value) {
-        return String.format(Locale.ROOT, "%,." + decimals + "f", value);
+    /** Returns two significant digits of a small fraction, and otherwise a whole number. */
+    static String format(double value) {
+        boolean whole = value >= 10 || value == Math.rint(value);
+        return String.format(Locale.ROOT, whole ? "%,.0f" : "%.2g", value);
     }
 }

@@ -8,7 +8,7 @@ import org.kvorum.bench.load.Result;
 public interface Narrator extends Progress {
 
     /** Called when it is this server's turn; rounds are counted from 0. */
-    void turn(ServerKind server, int round);
+    void turn(ServerKind server, int round, int rounds);
 
     void finished(String what, Result result);
 

@@ -50,7 +50,7 @@ record Seat(String name, int clientPort, int peerPort, String host, List<String>
     }
 
     String peerUrl() {
-        return Security.peerScheme() + "://" + host + ":" + peerPort;
+        return Security.scheme() + "://" + host + ":" + peerPort;
     }
 
     /** Returns seats for this number of members, on free ports. */

@@ -4,7 +4,6 @@ package org.kvorum.bench.compare;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -13,9 +12,8 @@ import java.util.stream.Collectors;
  * @param name the name in tables
  * @param program the program that starts it
  * @param extraArguments arguments after those that all servers get
- * @param variables are added to its environment
  */
-public record ServerKind(String name, Path program, List<String> extraArguments, Map<String, String> variables) {
+public record ServerKind(String name, Path program, List<String> extraArguments) {
 
     /** The name of Kvorum. */
     public static final String KVORUM = "Kvorum";
@@ -31,29 +29,17 @@ public record ServerKind(String name, Path program, List<String> extraArguments,
 
     public ServerKind {
         extraArguments = List.copyOf(extraArguments);
-        variables = Map.copyOf(variables);
     }
 
-    public ServerKind(String name, Path program, List<String> extraArguments) {
-        this(name, program, extraArguments, Map.of());
-    }
-
-    /** Returns the same server with these variables in its environment. */
-    public ServerKind withVariables(Map<String, String> others) {
-        return new ServerKind(name, program, extraArguments, others);
+    boolean isEtcd() {
+        return name.equals(ETCD);
     }
 
     /** Returns the same server with these arguments before its own. */
     public ServerKind with(List<String> arguments) {
         List<String> all = new ArrayList<>(arguments);
         all.addAll(extraArguments);
-        return new ServerKind(name, program, all, variables);
-    }
-
-    /** Returns the same server with a storage engine, which becomes a part of its name. */
-    public ServerKind withEngine(String engine) {
-        return new ServerKind(name + "-" + engine, program, extraArguments, variables)
-                .with(List.of("--storage-engine", engine));
+        return new ServerKind(name, program, all);
     }
 
     /** Returns the command line of one member of a cluster with these seats. */
@@ -62,7 +48,7 @@ public record ServerKind(String name, Path program, List<String> extraArguments,
         command.add(program.toString());
         command.addAll(identity(dataDirectory, seat, seats));
         command.addAll(List.of("--listen-client-urls", seat.clientUrl(), "--advertise-client-urls", seat.clientUrl()));
-        command.addAll(List.of("--listen-peer-urls", PeerDelay.behindRelay(seat)));
+        command.addAll(List.of("--listen-peer-urls", seat.peerUrl()));
         if (!extraArguments.contains(QUOTA)) {
             command.addAll(List.of(QUOTA, QUOTA_BYTES));
         }
@@ -70,8 +56,8 @@ public record ServerKind(String name, Path program, List<String> extraArguments,
         return command;
     }
 
-    /** Returns the arguments that say who a member is, for its start and for a restore. */
-    static List<String> identity(Path dataDirectory, Seat seat, List<Seat> seats) {
+    /** Returns the arguments that say who a member is. */
+    private static List<String> identity(Path dataDirectory, Seat seat, List<Seat> seats) {
         return List.of(
                 "--name",
                 seat.name(),

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.kvorum.bench.load.ProcessUsage;
-import org.kvorum.bench.load.Ticks;
 
 /** A process of one member, started by this program. */
 final class ServerProcess implements AutoCloseable {
@@ -55,7 +54,6 @@ final class ServerProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().putAll(kind.variables());
         InetSocketAddress address = seat.clientAddress();
         String title = seats.size() == 1 ? kind.name() : kind.name() + " " + seat.name();
         return new ServerProcess(title, builder.start(), address, log, complaints);
@@ -112,12 +110,10 @@ final class ServerProcess implements AutoCloseable {
         Runtime.getRuntime().removeShutdownHook(onExit);
     }
 
-    /** Stops the member with SIGTERM, and returns the duration in milliseconds. */
-    double stop() throws InterruptedException {
-        long before = Ticks.nanos();
+    /** Stops the member with SIGTERM, and returns when it has ended. */
+    void stop() throws InterruptedException {
         terminate();
         awaitEnd();
-        return (Ticks.nanos() - before) / 1e6;
     }
 
     /** Kills the member with SIGKILL, and returns when it has ended. */

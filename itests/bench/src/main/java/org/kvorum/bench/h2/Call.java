@@ -52,13 +52,6 @@ public abstract class Call {
      */
     protected abstract void onMessage(ByteBuf in, int offset, int length);
 
-    /**
-     * Returns whether {@link #onMessage} receives the bytes as they arrive, in pieces, including the five-byte prefix
-     * of each message.
-     */
-    protected boolean wantsPieces() {
-        return false;
-    }
 
     /**
      * Called when the call has ended; no other event follows. A status other than 0 is a failure; its message may be
@@ -85,10 +78,6 @@ public abstract class Call {
 
     /** Processes the data of one frame, and passes on complete messages. */
     final void data(ByteBuf in, int offset, int length) throws ProtocolException {
-        if (wantsPieces()) {
-            onMessage(in, offset, length);
-            return;
-        }
         ByteBuf earlier = partial;
         if (earlier == null) {
             int used = messages(in, offset, length);

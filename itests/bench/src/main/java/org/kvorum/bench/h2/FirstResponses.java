@@ -24,7 +24,7 @@ public final class FirstResponses implements AutoCloseable {
 
     /** Sends a linearizable read to each server. */
     public static FirstResponses ofReads(List<InetSocketAddress> servers) {
-        FirstResponses answers = new FirstResponses(Links.open(servers, servers.size(), 1, RETRY));
+        FirstResponses answers = new FirstResponses(Links.open(servers, servers.size(), RETRY));
         answers.links
                 .all()
                 .forEach(link -> answers.reads.add(answers.begin(link, Method.RANGE, FirstResponses::range)));
@@ -43,12 +43,6 @@ public final class FirstResponses implements AutoCloseable {
         List<CompletableFuture<Void>> all = new ArrayList<>(reads);
         all.addAll(puts);
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
-    }
-
-    /** Completes when one of the servers has answered a put. */
-    public CompletableFuture<Void> firstPut() {
-        return CompletableFuture.anyOf(puts.toArray(CompletableFuture<?>[]::new))
-                .thenApply(any -> null);
     }
 
     private CompletableFuture<Void> begin(Link link, Method method, Payload payload) {

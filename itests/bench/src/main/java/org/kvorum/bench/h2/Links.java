@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The event loops and connections of a load generator. Connections are spread evenly over loops and endpoints. */
+/** The event loop and the connections of a load generator. Connections are spread evenly over the endpoints. */
 public final class Links implements AutoCloseable {
 
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
@@ -29,25 +29,23 @@ public final class Links implements AutoCloseable {
     private static final long QUIET_SECONDS_MAX = 5;
 
     private final MultiThreadIoEventLoopGroup group;
-    private final Bootstrap prototype;
     private final List<Link> links;
 
-    private Links(MultiThreadIoEventLoopGroup group, Bootstrap prototype, List<Link> links) {
+    private Links(MultiThreadIoEventLoopGroup group, List<Link> links) {
         this.group = group;
-        this.prototype = prototype;
         this.links = List.copyOf(links);
     }
 
     /** Starts connecting and returns at once. */
-    public static Links open(List<InetSocketAddress> endpoints, int connections, int threads) {
-        return open(endpoints, connections, threads, RECONNECT_DELAY);
+    public static Links open(List<InetSocketAddress> endpoints, int connections) {
+        return open(endpoints, connections, RECONNECT_DELAY);
     }
 
-    static Links open(List<InetSocketAddress> endpoints, int connections, int threads, Duration reconnectDelay) {
+    static Links open(List<InetSocketAddress> endpoints, int connections, Duration reconnectDelay) {
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         Class<? extends Channel> type = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
-        MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(threads, handlers);
+        MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, handlers);
         Bootstrap prototype = new Bootstrap()
                 .group(group)
                 .channel(type)
@@ -61,12 +59,7 @@ public final class Links implements AutoCloseable {
             links.add(link);
             loop.execute(link::connect);
         }
-        return new Links(group, prototype, links);
-    }
-
-    /** Returns a bootstrap for other connections on the same event loops; it has no handler. */
-    public Bootstrap newBootstrap() {
-        return prototype.clone();
+        return new Links(group, links);
     }
 
     public List<Link> all() {

@@ -15,10 +15,5 @@ public record Method(String path) {
     public static final Method TXN = new Method("/etcdserverpb.KV/Txn");
     public static final Method WATCH = new Method("/etcdserverpb.Watch/Watch");
     public static final Method LEASE_GRANT = new Method("/etcdserverpb.Lease/LeaseGrant");
-    public static final Method LEASE_KEEP_ALIVE = new Method("/etcdserverpb.Lease/LeaseKeepAlive");
-    public static final Method MEMBER_ADD = new Method("/etcdserverpb.Cluster/MemberAdd");
-    public static final Method MEMBER_REMOVE = new Method("/etcdserverpb.Cluster/MemberRemove");
-    public static final Method SNAPSHOT = new Method("/etcdserverpb.Maintenance/Snapshot");
-    public static final Method HASH_KV = new Method("/etcdserverpb.Maintenance/HashKV");
     public static final Method STATUS = new Method("/etcdserverpb.Maintenance/Status");
 }

@@ -19,14 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class Security {
 
     private static volatile @Nullable SslContext tls;
-    private static volatile boolean mutual;
 
     private Security() {}
-
-    /** Uses TLS from now on. */
-    public static void useTls() throws SSLException {
-        use(SslContextBuilder.forClient());
-    }
 
     /**
      * Uses TLS with a client certificate from now on; so do members among themselves.
@@ -34,12 +28,9 @@ public final class Security {
      * @param pem a file with the certificate and its key
      */
     public static void useMutualTls(Path pem) throws SSLException {
-        use(SslContextBuilder.forClient().keyManager(pem.toFile(), pem.toFile()));
-        mutual = true;
-    }
-
-    private static void use(SslContextBuilder builder) throws SSLException {
-        tls = builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
+        tls = SslContextBuilder.forClient()
+                .keyManager(pem.toFile(), pem.toFile())
+                .trustManager(InsecureTrustManagerFactory.INSTANCE)
                 .endpointIdentificationAlgorithm(null)
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
                         Protocol.ALPN,
@@ -55,9 +46,5 @@ public final class Security {
 
     public static String scheme() {
         return tls == null ? "http" : "https";
-    }
-
-    public static String peerScheme() {
-        return mutual ? "https" : "http";
     }
 }

@@ -56,7 +56,7 @@ final class ApiServer {
      */
     void read(Timing timing, double phase) {
         run.every(READ_NANOS, phase, due -> catchUp(Resource.PODS)
-                .thenRun(() -> run.record(run.reads, due, Ticks.nanos() - due)));
+                .thenRun(() -> run.record(run.reads, Ticks.nanos() - due)));
         run.every(
                 timing.scanNanos(),
                 phase,

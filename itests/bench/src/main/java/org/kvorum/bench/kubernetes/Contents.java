@@ -1,21 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.kubernetes;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** The keys and the values of objects, as functions of their number and version. Immutable. */
-public final class Contents {
+final class Contents {
 
     static final int SETTINGS = 21;
 
     private static final int SETTINGS_OF_LARGE_PODS = 300;
     private static final int SHAPES = 100;
-    private static final byte[] ENCRYPTED = "k8s:enc:aescbc:v1:key1:".getBytes(StandardCharsets.US_ASCII);
 
-    private final boolean encrypted;
     private final Template leaseKey = new Template(Sources.key(Resource.LEASES));
     private final Template podKey = new Template(Sources.key(Resource.PODS));
     private final Template eventKey = new Template(Sources.key(Resource.EVENTS));
@@ -27,11 +23,6 @@ public final class Contents {
             .mapToObj(shape -> new PodSource(shape, shape == 0 ? SETTINGS_OF_LARGE_PODS : SETTINGS))
             .map(pod -> new Template(pod.source()))
             .toList();
-
-    /** @param encrypted whether values are random bytes of the same length, which do not compress */
-    public Contents(boolean encrypted) {
-        this.encrypted = encrypted;
-    }
 
     byte[] key(Resource resource, long object) {
         Template key =
@@ -50,19 +41,6 @@ public final class Contents {
                     case PODS -> pods.get(Template.workload(object) % SHAPES);
                     case EVENTS -> event;
                 };
-        if (!encrypted) {
-            return value.render(object, version);
-        }
-        ByteBuffer out = ByteBuffer.allocate(value.length()).put(ENCRYPTED);
-        long state = Template.hash(Template.hash(Template.hash(object) + version) + value.length());
-        while (out.remaining() >= Long.BYTES) {
-            out.putLong(Template.hash(state++));
-        }
-        return out.array();
-    }
-
-    /** Returns the mean size of a pod's value. */
-    double podBytes() {
-        return pods.stream().mapToInt(Template::length).average().orElseThrow();
+        return value.render(object, version);
     }
 }

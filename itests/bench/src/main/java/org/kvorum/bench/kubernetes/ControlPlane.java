@@ -25,7 +25,7 @@ import org.kvorum.bench.load.Progress;
 import org.kvorum.bench.load.Ticks;
 
 /**
- * Three API servers and the objects of their cluster, whose size may change between runs. One thread at a time.
+ * Three API servers and the objects of their cluster. Used for one run, by one thread at a time.
  *
  * <p>A call that fails is an {@link IOException}; a wrong answer is an {@link IllegalStateException}. After either, the
  * state of the store is unknown, and this object can only be closed.
@@ -44,49 +44,32 @@ public final class ControlPlane implements AutoCloseable {
 
     private final Engine engine;
     private final Engine idle;
-    private final Contents contents;
+    private final Contents contents = new Contents();
     private final Model model = new Model();
     private final EventLoop loop;
     private final Compactor compactor;
     private final AtomicLong answered = new AtomicLong();
     private final SplittableRandom balancer = new SplittableRandom(1);
 
-    private ControlPlane(Engine engine, Engine idle, Contents contents) {
+    private ControlPlane(Engine engine, Engine idle) {
         this.idle = idle;
         this.engine = engine;
-        this.contents = contents;
         this.loop = link(0, Resource.PODS).loop();
         this.compactor = new Compactor(link(0, Resource.LEASES));
     }
 
-    /** Connects to a store, which must be new: it will be compacted. Of three members, each gets one API server. */
+    /** Connects to a store, which must be new: it will be compacted. */
     public static ControlPlane open(
-            List<InetSocketAddress> members,
-            Contents contents,
-            Supplier<Optional<ProcessUsage>> usage,
-            Progress progress)
+            List<InetSocketAddress> members, Supplier<Optional<ProcessUsage>> usage, Progress progress)
             throws IOException, InterruptedException {
-        Engine idle = Engine.open(members, members.size() * IDLE_CONNECTIONS, 1, usage, progress);
-        ControlPlane plane;
+        Engine idle = Engine.open(members, members.size() * IDLE_CONNECTIONS, usage, progress);
         try {
             for (Link link : idle.links().all()) {
                 Exchange.await(ApiServer.currentRevision(link), END_LIMIT, "a read");
             }
-            plane = new ControlPlane(
-                    Engine.open(members, API_SERVERS * RESOURCES.size(), 1, usage, progress), idle, contents);
+            return new ControlPlane(Engine.open(members, API_SERVERS * RESOURCES.size(), usage, progress), idle);
         } catch (IOException | InterruptedException | RuntimeException failed) {
             idle.close();
-            throw failed;
-        }
-        try {
-            Listing existing = new Listing(plane.link(0, Resource.PODS), "/registry/");
-            Exchange.await(existing.nextPage(), END_LIMIT, "the first read");
-            if (existing.keys() != 0) {
-                throw new IOException("the store has keys below /registry/ already; use a new one");
-            }
-            return plane;
-        } catch (IOException | InterruptedException | RuntimeException failed) {
-            plane.close();
             throw failed;
         }
     }
@@ -95,12 +78,10 @@ public final class ControlPlane implements AutoCloseable {
         return engine.links().all().get(RESOURCES.indexOf(resource) * API_SERVERS + apiServer);
     }
 
-    /** Creates or deletes objects until the cluster has this size, starts the API servers, and runs the load. */
+    /** Creates the objects, starts the API servers, and runs the load. */
     public Outcome run(int nodes, Timing timing) throws IOException, InterruptedException {
-        List<Write> writes = model.resize(nodes);
-        if (!writes.isEmpty()) {
-            engine.runAll(new Fill(contents, writes), writes.size());
-        }
+        List<Write> writes = model.create(nodes);
+        engine.runAll(new Fill(contents, writes), writes.size());
         Run run = new Run(loop, timing);
         List<ApiServer> servers = IntStream.range(0, API_SERVERS)
                 .mapToObj(number -> new ApiServer(run, resource -> link(number, resource)))
@@ -119,10 +100,8 @@ public final class ControlPlane implements AutoCloseable {
         Meter meter = engine.meter(answered::get);
         List<Meter.Reading> minutes = new CopyOnWriteArrayList<>();
         var sampling = loop.scheduleAtFixedRate(() -> minutes.add(meter.read()), 0, 1, TimeUnit.MINUTES);
-        engine.await(run.aborted, timing.warmup(), nodes + " nodes (warming up)", meter);
-        Meter.Reading before = meter.read();
         engine.await(run.aborted, timing.duration(), nodes + " nodes", meter);
-        Meter.Reading after = meter.read();
+        Meter.Reading end = meter.read();
 
         await(run, END_LIMIT, "the last answers", run::idle);
         await(run, END_LIMIT, "the last events", () -> all(servers, ApiServer::catchUp));
@@ -130,15 +109,12 @@ public final class ControlPlane implements AutoCloseable {
         loop.submit(() -> servers.forEach(ApiServer::stop)).sync();
         run.ledger.requireComplete();
         return new Outcome(
-                nodes,
                 !run.aborted.isDone(),
                 startSeconds,
                 p99(run.writes),
                 p99(run.events),
-                p99(run.eventsSinceDue),
                 p99(run.reads),
-                before,
-                after,
+                end,
                 List.copyOf(minutes));
     }
 
@@ -146,7 +122,7 @@ public final class ControlPlane implements AutoCloseable {
         run.begin();
         Writers writers = new Writers(
                 run, model, contents, resource -> link(balancer.nextInt(API_SERVERS), resource), leases, answered);
-        run.track(writers.start(nodes * Model.WRITES_PER_NODE_SECOND * timing.speedup()));
+        run.track(writers.start(nodes * Model.WRITES_PER_NODE_SECOND));
         run.every(timing.compactionNanos(), COMPACTION_PHASE, due -> compactor.turn());
         for (int i = 0; i < API_SERVERS; i++) {
             servers.get(i).read(timing, (i + 0.25) / API_SERVERS);

@@ -12,8 +12,8 @@ import org.kvorum.bench.load.Session;
 import org.kvorum.bench.load.WireReader;
 
 /**
- * Sends writes of different objects quickly, for an engine with one event loop. Each has its own transaction, because
- * larger entries would stay in the server's log and count as its memory.
+ * Sends writes of different objects quickly. Each has its own transaction, because larger entries would stay in the
+ * server's log and count as its memory.
  */
 final class Fill implements Load {
 

@@ -25,13 +25,8 @@ final class Listing {
     private boolean more;
 
     Listing(Link link, String prefix) {
-        this(link, prefix, prefix.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** Creates a read that leaves out the keys before {@code from}. */
-    Listing(Link link, String prefix, byte[] from) {
         this.link = link;
-        this.from = from;
+        this.from = prefix.getBytes(StandardCharsets.US_ASCII);
         this.end = end(prefix);
     }
 

@@ -4,6 +4,7 @@ package org.kvorum.bench.kubernetes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The objects of a cluster, and the order of their writes. Each node renews its lease every 10 seconds, and replaces
@@ -32,25 +33,15 @@ final class Model {
     private long objects;
     private long events;
 
-    /** Changes the number of nodes. Returns the writes that lead there, at most one for each object. */
-    List<Write> resize(int nodes) {
-        if (!isBetweenCycles()) {
-            throw new IllegalStateException("a cycle is not complete");
+    /** Creates the objects of a new cluster, and returns a write for each. */
+    List<Write> create(int nodes) {
+        while (leases.size() < nodes) {
+            leases.add(new StoredObject(Resource.LEASES, objects++));
         }
-        List<Write> writes = new ArrayList<>();
-        resize(leases, Resource.LEASES, nodes, writes);
-        resize(pods, Resource.PODS, nodes * PODS_PER_NODE, writes);
-        return writes;
-    }
-
-    private void resize(List<StoredObject> all, Resource resource, int size, List<Write> writes) {
-        while (all.size() < size) {
-            all.add(new StoredObject(resource, objects++));
-            writes.add(Write.put(all.get(all.size() - 1)));
+        while (pods.size() < nodes * PODS_PER_NODE) {
+            pods.add(new StoredObject(Resource.PODS, objects++));
         }
-        while (all.size() > size) {
-            writes.add(Write.delete(all.remove(all.size() - 1)));
-        }
+        return Stream.concat(leases.stream(), pods.stream()).map(Write::put).toList();
     }
 
     /** Returns the number of objects that exist between two cycles. */

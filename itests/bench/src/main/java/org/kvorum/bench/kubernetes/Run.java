@@ -18,7 +18,6 @@ final class Run {
 
     final Histogram writes = new Histogram(SIGNIFICANT_DIGITS);
     final Histogram events = new Histogram(SIGNIFICANT_DIGITS);
-    final Histogram eventsSinceDue = new Histogram(SIGNIFICANT_DIGITS);
     final Histogram reads = new Histogram(SIGNIFICANT_DIGITS);
     final Ledger ledger = new Ledger(ControlPlane.API_SERVERS, this::delivered);
 
@@ -31,22 +30,20 @@ final class Run {
     private final EventLoop loop;
     private final Timing timing;
     private final List<CompletableFuture<?>> running = new ArrayList<>();
-    private long measuredFromNanos;
+    private long beganNanos;
 
     Run(EventLoop loop, Timing timing) {
         this.loop = loop;
         this.timing = timing;
     }
 
-    /** Begins the warm-up. */
     void begin() {
-        measuredFromNanos = Ticks.nanos() + timing.warmup().toNanos();
+        beganNanos = Ticks.nanos();
     }
 
     /** Returns whether work that is due at this time is left out. */
     boolean isOver(long dueNanos) {
-        return aborted.isDone()
-                || dueNanos - measuredFromNanos >= timing.duration().toNanos();
+        return aborted.isDone() || dueNanos - beganNanos >= timing.duration().toNanos();
     }
 
     void fail(Throwable cause) {
@@ -54,11 +51,8 @@ final class Run {
         aborted.complete(null);
     }
 
-    /** Records a latency, unless its request was due in the warm-up. */
-    void record(Histogram latencies, long dueNanos, long nanos) {
-        if (dueNanos - measuredFromNanos >= 0) {
-            latencies.recordValue(Math.max(0, nanos));
-        }
+    void record(Histogram latencies, long nanos) {
+        latencies.recordValue(Math.max(0, nanos));
     }
 
     /** Ends the run if a write or an event is too late. */
@@ -69,8 +63,7 @@ final class Run {
     }
 
     private void delivered(long dueNanos, long answeredNanos, long arrivedNanos) {
-        record(events, dueNanos, arrivedNanos - answeredNanos);
-        record(eventsSinceDue, dueNanos, arrivedNanos - dueNanos);
+        record(events, arrivedNanos - answeredNanos);
         checkDelay(arrivedNanos - dueNanos);
     }
 
@@ -97,15 +90,11 @@ final class Run {
     /**
      * Repeats work until the run is over, whether the last one has ended or not.
      *
-     * @param phase the part of a period between the end of the warm-up and the next start, from 0 to below 1
+     * @param phase the part of a period between the beginning of the run and the first start, from 0 to below 1
      * @param work gets the time at which it was due
      */
     void every(long periodNanos, double phase, LongFunction<CompletableFuture<?>> work) {
-        long now = Ticks.nanos();
-        repeat(
-                now + Math.floorMod(measuredFromNanos + (long) (phase * periodNanos) - now, periodNanos),
-                periodNanos,
-                work);
+        repeat(beganNanos + (long) (phase * periodNanos), periodNanos, work);
     }
 
     private void repeat(long dueNanos, long periodNanos, LongFunction<CompletableFuture<?>> work) {

@@ -7,21 +7,15 @@ import java.util.concurrent.TimeUnit;
 /**
  * The times of a run.
  *
- * @param speedup multiplies the rates of the writes
- * @param warmup how long the load runs before it is measured
- * @param duration how long it is measured
+ * @param duration how long the load runs
  * @param timeout the run ends early if a write or an event is this late
  */
-public record Timing(double speedup, Duration warmup, Duration duration, Duration timeout) {
+public record Timing(Duration duration, Duration timeout) {
 
     public Timing {
-        if (!(speedup > 0) || duration.toMillis() <= 0) {
-            throw new IllegalArgumentException("the speedup and the duration must be positive");
+        if (duration.toMillis() <= 0) {
+            throw new IllegalArgumentException("the duration must be positive");
         }
-    }
-
-    public Timing withWarmup(Duration other) {
-        return new Timing(speedup, other, duration, timeout);
     }
 
     /** Returns Kubernetes' five minutes, or less, so that two compactions are measured. */

@@ -49,7 +49,7 @@ final class Txns {
     }
 
     /** Appends a put to the successful branch of a TxnRequest. */
-    static void put(ByteBuf out, byte[] key, byte[] value, long lease) {
+    private static void put(ByteBuf out, byte[] key, byte[] value, long lease) {
         int bytes = Wire.fieldBytes(key.length)
                 + Wire.fieldBytes(value.length)
                 + (lease == 0 ? 0 : Wire.numberBytes(lease));

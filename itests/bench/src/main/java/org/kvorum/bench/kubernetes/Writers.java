@@ -144,7 +144,7 @@ final class Writers {
             object.busy = false;
             inFlight--;
             answered.incrementAndGet();
-            run.record(run.writes, sinceNanos, now - sinceNanos);
+            run.record(run.writes, now - sinceNanos);
             run.checkDelay(now - sinceNanos);
             run.ledger.answered(revision, digest, sinceNanos, now);
             dispatch();

@@ -17,8 +17,6 @@ final class Client extends Call {
     private final Worker worker;
     private final Link link;
     private final Session session;
-    private final boolean streaming;
-    private @Nullable Http2Connection stream;
     private @Nullable Http2Connection latest;
     private long startedNanos;
     private boolean outstanding;
@@ -29,14 +27,13 @@ final class Client extends Call {
         this.worker = worker;
         this.link = link;
         this.session = session;
-        this.streaming = session.streaming();
     }
 
     /** Sends the next request as soon as there is a connection. */
     void issue(long startedNanos) {
         this.startedNanos = startedNanos;
         outstanding = true;
-        Http2Connection connection = stream != null ? stream : link.current();
+        Http2Connection connection = link.current();
         if (connection != null) {
             send(connection);
         } else {
@@ -80,24 +77,12 @@ final class Client extends Call {
     private void send(Http2Connection connection) {
         latest = connection;
         answered = false;
-        if (!streaming) {
-            connection.unary(this, session.method(), session);
-            return;
-        }
-        if (stream == null) {
-            stream = connection;
-            connection.open(this, session.method());
-        }
-        connection.send(this, session, false);
+        connection.unary(this, session.method(), session);
     }
 
     @Override
     protected void onMessage(ByteBuf in, int offset, int length) {
         answered = understood(in, offset, length);
-        if (streaming && outstanding) {
-            outstanding = false;
-            report(GrpcStatus.OK, "");
-        }
     }
 
     private boolean understood(ByteBuf in, int offset, int length) {
@@ -110,11 +95,9 @@ final class Client extends Call {
 
     @Override
     protected void onClosed(int grpcStatus, String message) {
-        stream = null;
         if (outstanding) {
             outstanding = false;
-            // A stream that ends successfully has not answered the waiting request.
-            report(streaming && grpcStatus == GrpcStatus.OK ? GrpcStatus.UNKNOWN : grpcStatus, message);
+            report(grpcStatus, message);
         }
     }
 

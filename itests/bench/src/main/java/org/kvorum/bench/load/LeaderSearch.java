@@ -40,7 +40,7 @@ public final class LeaderSearch {
     public static int among(List<InetSocketAddress> servers, Duration limit) throws IOException, InterruptedException {
         CompletableFuture<Integer> found = new CompletableFuture<>();
         Member[] members = new Member[servers.size()];
-        try (Links links = Links.open(servers, servers.size(), 1)) {
+        try (Links links = Links.open(servers, servers.size())) {
             for (int i = 0; i < servers.size(); i++) {
                 Link link = links.all().get(i);
                 LeaderSearch search = new LeaderSearch(link, found, members, i);

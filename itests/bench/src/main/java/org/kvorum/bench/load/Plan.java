@@ -12,9 +12,8 @@ import java.time.Duration;
  * @param total the number of operations after which the run ends, or 0 to use the duration
  * @param ratePerSecond requests a second of an open loop, whose latencies count from the time a request was due; or 0
  *     for a closed loop
- * @param seed the seed for everything random in the load
  */
-public record Plan(int clients, Duration warmup, Duration duration, long total, double ratePerSecond, long seed) {
+public record Plan(int clients, Duration warmup, Duration duration, long total, double ratePerSecond) {
 
     public Plan {
         if (clients < 1 || total < 0 || ratePerSecond < 0 || warmup.isNegative() || duration.isNegative()) {
@@ -24,6 +23,6 @@ public record Plan(int clients, Duration warmup, Duration duration, long total, 
 
     /** Returns a plan that ends after this number of operations and measures all of them. */
     public static Plan ofTotal(int clients, long total) {
-        return new Plan(clients, Duration.ZERO, Duration.ZERO, total, 0, 1);
+        return new Plan(clients, Duration.ZERO, Duration.ZERO, total, 0);
     }
 }

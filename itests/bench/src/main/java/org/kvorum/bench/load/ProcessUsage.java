@@ -13,9 +13,8 @@ import java.util.Optional;
  * @param cpuMicros user and system time of all its threads, in µs; the kernel counts in steps of 10 ms
  * @param residentKb VmRSS
  * @param anonymousKb RssAnon, the part of VmRSS that is not pages of files and cannot simply be dropped
- * @param peakKb VmHWM, the highest VmRSS there was
  */
-public record ProcessUsage(long cpuMicros, long residentKb, long anonymousKb, long peakKb) {
+public record ProcessUsage(long cpuMicros, long residentKb, long anonymousKb) {
 
     /** USER_HZ is 100 on every Linux that runs Java. */
     private static final long MICROS_PER_TICK = 10_000;
@@ -24,10 +23,7 @@ public record ProcessUsage(long cpuMicros, long residentKb, long anonymousKb, lo
 
     /** Returns the usage of a process; empty if there is no such process, or no {@code /proc}. */
     public static Optional<ProcessUsage> of(long pid) {
-        return of(Path.of("/proc", Long.toString(pid)));
-    }
-
-    static Optional<ProcessUsage> of(Path directory) {
+        Path directory = Path.of("/proc", Long.toString(pid));
         try {
             String stat = Files.readString(directory.resolve("stat"));
             // The process name is in parentheses and may contain any character.
@@ -35,10 +31,7 @@ public record ProcessUsage(long cpuMicros, long residentKb, long anonymousKb, lo
             long ticks = Long.parseLong(fields[UTIME_AFTER_NAME]) + Long.parseLong(fields[UTIME_AFTER_NAME + 1]);
             List<String> status = Files.readAllLines(directory.resolve("status"));
             return Optional.of(new ProcessUsage(
-                    ticks * MICROS_PER_TICK,
-                    kilobytes(status, "VmRSS:"),
-                    kilobytes(status, "RssAnon:"),
-                    kilobytes(status, "VmHWM:")));
+                    ticks * MICROS_PER_TICK, kilobytes(status, "VmRSS:"), kilobytes(status, "RssAnon:")));
         } catch (IOException gone) {
             return Optional.empty();
         }
@@ -53,11 +46,12 @@ public record ProcessUsage(long cpuMicros, long residentKb, long anonymousKb, lo
                 .orElse(0);
     }
 
+    public double residentMb() {
+        return residentKb / 1024.0;
+    }
+
     public ProcessUsage plus(ProcessUsage other) {
         return new ProcessUsage(
-                cpuMicros + other.cpuMicros,
-                residentKb + other.residentKb,
-                anonymousKb + other.anonymousKb,
-                peakKb + other.peakKb);
+                cpuMicros + other.cpuMicros, residentKb + other.residentKb, anonymousKb + other.anonymousKb);
     }
 }

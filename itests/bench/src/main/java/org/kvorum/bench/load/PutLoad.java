@@ -3,21 +3,17 @@ package org.kvorum.bench.load;
 
 import io.netty.buffer.ByteBuf;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.bench.h2.Method;
 
-/** Single puts of keys, in order (starting again at the end) or at random. */
+/** Single puts of random keys. */
 public final class PutLoad implements Load {
 
     private final Keys keys;
     private final Values values;
-    private final boolean sequential;
-    private final AtomicLong next = new AtomicLong();
 
-    public PutLoad(Keys keys, Values values, boolean sequential) {
+    public PutLoad(Keys keys, Values values) {
         this.keys = keys;
         this.values = values;
-        this.sequential = sequential;
     }
 
     @Override
@@ -36,8 +32,7 @@ public final class PutLoad implements Load {
 
             @Override
             public void writeTo(ByteBuf out) {
-                long index = sequential ? next.getAndIncrement() % keys.count() : random.nextLong(keys.count());
-                write(out, keys, index, values, random);
+                write(out, keys, random.nextLong(keys.count()), values, random);
             }
 
             @Override

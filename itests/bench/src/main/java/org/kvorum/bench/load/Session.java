@@ -7,7 +7,7 @@ import org.kvorum.bench.h2.Payload;
 
 /**
  * The requests of one client, which waits for each response before the next request. Used on one event loop; the calls
- * have the order {@code method}, {@code writeTo}, {@code answer}.
+ * have the order {@code method}, {@code writeTo}, {@code respond}.
  */
 public interface Session extends Payload {
 
@@ -16,9 +16,4 @@ public interface Session extends Payload {
 
     /** Checks the response; returns {@code false} if it is not the expected one. */
     boolean respond(ByteBuf in, int offset, int length);
-
-    /** Returns whether the client sends all requests on one long call, one message for each. */
-    default boolean streaming() {
-        return false;
-    }
 }

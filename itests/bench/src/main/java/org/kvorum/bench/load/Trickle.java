@@ -7,13 +7,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.bench.h2.Call;
 import org.kvorum.bench.h2.GrpcStatus;
 import org.kvorum.bench.h2.Http2Connection;
@@ -22,8 +18,8 @@ import org.kvorum.bench.h2.Links;
 import org.kvorum.bench.h2.Method;
 
 /**
- * Sends puts to some members of a cluster at a fixed interval, without waiting for earlier ones, and records the times
- * of successful responses. A put without a response in time is cancelled.
+ * Sends puts to a member at a fixed interval, without waiting for earlier ones, and records their outcomes. A put
+ * without a response in time is cancelled.
  *
  * <p>So the resolution of the record is the interval, and a lost request does not prevent a writer from noticing that
  * the cluster accepts writes again.
@@ -35,9 +31,7 @@ public final class Trickle implements AutoCloseable {
     private final Keys keys;
     private final Values values;
     private final SplittableRandom random = new SplittableRandom(1);
-    private final List<Long> successes = new ArrayList<>();
-    private final Map<String, Long> failures = new TreeMap<>();
-    private final List<Writer> writers = new ArrayList<>();
+    private final ArrayDeque<Put> open = new ArrayDeque<>();
     private final List<Sent> sent = new ArrayList<>();
 
     /** A put that has ended, with times on the clock of {@link Ticks}. */
@@ -52,29 +46,16 @@ public final class Trickle implements AutoCloseable {
         this.values = values;
     }
 
-    /** Starts the puts, with one connection to each server. */
+    /** Starts the puts, on one connection. */
     public static Trickle start(
-            List<InetSocketAddress> servers, Duration interval, Duration timeout, Keys keys, Values values) {
-        Trickle trickle = new Trickle(Links.open(servers, servers.size(), 1), timeout, keys, values);
-        for (Link link : trickle.links.all()) {
-            Writer writer = trickle.new Writer(link);
-            trickle.writers.add(writer);
-            writer.timer = link.loop()
-                    .scheduleAtFixedRate(
-                            writer::tick,
-                            // start the servers at different times
-                            interval.toNanos() * trickle.writers.size() / servers.size(),
-                            interval.toNanos(),
-                            TimeUnit.NANOSECONDS);
-        }
+            InetSocketAddress server, Duration interval, Duration timeout, Keys keys, Values values) {
+        Trickle trickle = new Trickle(Links.open(List.of(server), 1), timeout, keys, values);
+        Link link = trickle.links.all().get(0);
+        // It ends with the event loop.
+        var unused = link.loop()
+                .scheduleAtFixedRate(
+                        () -> trickle.tick(link), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
         return trickle;
-    }
-
-    /** Returns the times of successful puts, on the clock of {@link Ticks}, in order. */
-    public List<Long> successes() {
-        synchronized (successes) {
-            return List.copyOf(successes);
-        }
     }
 
     /**
@@ -92,13 +73,6 @@ public final class Trickle implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the number of failed puts by gRPC status. */
-    public Map<String, Long> failures() {
-        synchronized (failures) {
-            return Map.copyOf(failures);
-        }
-    }
-
     /** Returns the longest time without a successful put that ends after {@code since}, up to {@code now}. */
     public static long longestGapNanos(List<Long> successes, long since, long now) {
         long longest = 0;
@@ -114,65 +88,35 @@ public final class Trickle implements AutoCloseable {
 
     @Override
     public void close() {
-        writers.forEach(writer -> writer.link.loop().execute(writer::stop));
         links.close();
     }
 
-    private void count(int grpcStatus, String message) {
-        if (grpcStatus == GrpcStatus.OK) {
-            synchronized (successes) {
-                successes.add(Ticks.nanos());
+    private void tick(Link link) {
+        long now = Ticks.nanos();
+        while (!open.isEmpty() && (open.element().ended || now - open.element().startedNanos > timeoutNanos)) {
+            Put oldest = open.remove();
+            if (!oldest.ended) {
+                oldest.connection.cancel(oldest);
             }
+        }
+        Http2Connection connection = link.current();
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        synchronized (sent) {
+            sent.add(new Sent(now, outcome));
+        }
+        if (connection == null) {
+            outcome.complete(new Outcome(now, now, false));
         } else {
-            synchronized (failures) {
-                String name = GrpcStatus.name(grpcStatus) + (message.isEmpty() ? "" : ": " + message);
-                failures.merge(name, 1L, Long::sum);
-            }
+            Put put = new Put(connection, now, outcome);
+            open.add(put);
+            connection.unary(put, Method.PUT, out -> {
+                PutLoad.write(out, keys, random.nextLong(keys.count()), values, random);
+            });
+            connection.flush();
         }
     }
 
-    private final class Writer {
-        private final Link link;
-        private final ArrayDeque<Put> open = new ArrayDeque<>();
-        private @Nullable ScheduledFuture<?> timer;
-
-        Writer(Link link) {
-            this.link = link;
-        }
-
-        void tick() {
-            long now = Ticks.nanos();
-            while (!open.isEmpty() && (open.element().ended || now - open.element().startedNanos > timeoutNanos)) {
-                Put oldest = open.remove();
-                if (!oldest.ended) {
-                    oldest.connection.cancel(oldest);
-                }
-            }
-            Http2Connection connection = link.current();
-            CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-            synchronized (sent) {
-                sent.add(new Sent(now, outcome));
-            }
-            if (connection == null) {
-                outcome.complete(new Outcome(now, now, false));
-            } else {
-                Put put = new Put(connection, now, outcome);
-                open.add(put);
-                connection.unary(put, Method.PUT, out -> {
-                    PutLoad.write(out, keys, random.nextLong(keys.count()), values, random);
-                });
-                connection.flush();
-            }
-        }
-
-        void stop() {
-            if (timer != null) {
-                timer.cancel(false);
-            }
-        }
-    }
-
-    private final class Put extends Call {
+    private static final class Put extends Call {
         private final Http2Connection connection;
         private final long startedNanos;
         private final CompletableFuture<Outcome> outcome;
@@ -192,7 +136,6 @@ public final class Trickle implements AutoCloseable {
         @Override
         protected void onClosed(int grpcStatus, String message) {
             ended = true;
-            count(grpcStatus, message);
             outcome.complete(new Outcome(startedNanos, Ticks.nanos(), grpcStatus == GrpcStatus.OK));
         }
     }

@@ -2,9 +2,7 @@
 package org.kvorum.bench.load;
 
 import io.netty.buffer.ByteBuf;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.LongAdder;
 import org.kvorum.bench.h2.Method;
 
 /**
@@ -17,7 +15,6 @@ public final class TxnLoad implements Load {
 
     private final Keys keys;
     private final Values values;
-    private final LongAdder refused = new LongAdder();
 
     public TxnLoad(Keys keys, Values values) {
         this.keys = keys;
@@ -27,11 +24,6 @@ public final class TxnLoad implements Load {
     @Override
     public String name() {
         return "txn";
-    }
-
-    @Override
-    public Map<String, Long> notes() {
-        return Map.of("compares that did not hold", refused.sum());
     }
 
     @Override
@@ -81,7 +73,8 @@ public final class TxnLoad implements Load {
 
             Wire.head(out, 3, Wire.fieldBytes(keyBytes)); // failure
             Wire.head(out, 1, keyBytes); // RequestOp.request_range
-            RangeLoad.write(out, keys, index, false);
+            Wire.head(out, 1, keys.bytes());
+            keys.write(out, index);
         }
 
         @Override
@@ -104,9 +97,7 @@ public final class TxnLoad implements Load {
                     }
                 }
             }
-            if (!succeeded) {
-                refused.increment();
-            }
+            if (!succeeded) {}
             modRevisions[current] = succeeded ? revision : modRevision;
             return revision > 0;
         }

@@ -49,7 +49,6 @@ public final class WatchFanout {
     private int created;
 
     private final AtomicLong events = new AtomicLong();
-    private final AtomicLong delivered = new AtomicLong();
     private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
     private final CompletableFuture<Void> broken = new CompletableFuture<>();
 
@@ -70,7 +69,7 @@ public final class WatchFanout {
         this.putsInFlight = putsInFlight;
     }
 
-    /** Runs on an engine with one event loop. If it has several connections, the puts use the first one alone. */
+    /** If the engine has several connections, the puts use the first one alone. */
     public Result run(Engine engine, Plan plan) throws InterruptedException {
         List<Link> links = engine.links().all();
         Link putLink = links.get(0);
@@ -85,25 +84,11 @@ public final class WatchFanout {
         putLink.loop().submit(() -> startPuts(putLink)).await();
         engine.await(broken, plan.warmup(), NAME + " (warming up)", meter);
         putLink.loop().submit(() -> recording = true).await();
-        long deliveredBefore = delivered.get();
         Meter.Reading before = meter.read();
         engine.await(broken, plan.duration(), NAME, meter);
         Meter.Reading after = meter.read();
-        long deliveredAfter = delivered.get();
         putLink.loop().submit(this::stop).await();
-        return new Result(
-                NAME,
-                watchers,
-                links.size(),
-                after.secondsSince(before),
-                after.operations() - before.operations(),
-                Map.copyOf(errors),
-                latencies,
-                List.of(),
-                after.serverCpuMicrosSince(before),
-                after.server(),
-                after.ownCpuMicros() - before.ownCpuMicros(),
-                Map.of("watch streams", (long) streams, "puts seen by all", deliveredAfter - deliveredBefore));
+        return new Result(before, after, Map.copyOf(errors), 0, latencies, List.of());
     }
 
     private void subscribe(List<Link> links) {
@@ -195,7 +180,6 @@ public final class WatchFanout {
                 if (recording) {
                     latencies.recordValue(Math.min(Ticks.nanos() - startedNanos, LATENCY_NANOS_MAX));
                 }
-                delivered.lazySet(delivered.getPlain() + 1);
                 if (answered) {
                     issue();
                 }

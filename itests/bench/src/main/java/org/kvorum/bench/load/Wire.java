@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.load;
 
-import static org.kvorum.bytes.wire.WireReader.VARINT;
-
 import io.netty.buffer.ByteBuf;
 
 /** Writes protobuf fields. Field numbers must be below 16, so that the tag is one byte. */

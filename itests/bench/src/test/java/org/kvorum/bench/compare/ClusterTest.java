@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,10 +52,10 @@ class ClusterTest {
     void eachMemberHasADirectoryOfItsOwn() throws Exception {
         try (Cluster cluster = cluster("exec sleep 100", SEATS)) {
             cluster.start();
-            assertThat(cluster.stop()).isPositive();
+            cluster.stop();
             assertThat(directory.resolve("home")).isDirectoryContaining("glob:**/m1");
-            assertThat(Files.exists(directory.resolve("home/m3/server.log"))).isTrue();
-            assertThat(cluster.dataDirectories()).hasSize(3).doesNotHaveDuplicates();
+            SEATS.forEach(seat -> assertThat(directory.resolve("home/" + seat.name() + "/server.log"))
+                    .exists());
         }
     }
 

@@ -13,7 +13,7 @@ class EtcdToolTest {
 
     @Test
     void readsThroughputAndP99() throws IOException {
-        assertThat(EtcdTool.parse(REPORT)).isEqualTo(Map.of(Cold.THROUGHPUT, 12.5, Cold.P99, 250.0));
+        assertThat(EtcdTool.parse(REPORT)).isEqualTo(Map.of(Metric.THROUGHPUT, 12.5, Metric.P99, 250.0));
     }
 
     @Test

@@ -19,8 +19,6 @@ class ImpactTest {
             Impact impact = withOutage(0, steps, false);
             assertThat(impact.longestPause()).isEqualTo((steps + 1) * STEP);
             assertThat(impact.failed()).isEqualTo(steps);
-            assertThat(impact.failedPercent()).isBetween(50.0 * steps / STEPS, 51.0 * steps / STEPS);
-            assertThat(impact.untilNormal()).isEqualTo((steps - 1) * STEP);
         }
     }
 
@@ -30,15 +28,7 @@ class ImpactTest {
             Impact impact = withOutage(0, steps, true);
             assertThat(impact.longestPause()).isEqualTo((steps + 1) * STEP);
             assertThat(impact.failed()).isZero();
-            assertThat(impact.untilNormal()).isEqualTo((steps - 4) * STEP);
         }
-    }
-
-    @Test
-    void aLaterOutageCountsUnlessItIsShortAndWithoutFailures() {
-        assertThat(withOutage(100, 106, true).untilNormal()).isZero();
-        assertThat(withOutage(100, 120, true).untilNormal()).isEqualTo(116 * STEP);
-        assertThat(withOutage(100, 101, false).untilNormal()).isEqualTo(100 * STEP);
     }
 
     @Test
@@ -46,7 +36,6 @@ class ImpactTest {
         for (Impact impact : List.of(withOutage(-15, -5, false), withOutage(STEPS, STEPS + 10, false))) {
             assertThat(impact.longestPause()).isEqualTo(STEP);
             assertThat(impact.failed()).isZero();
-            assertThat(impact.untilNormal()).isZero();
         }
     }
 

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MeasurementsTest {
 
-    private static final Metric SPEED = new Metric("ops/s", 0);
-    private static final Metric CPU = new Metric("CPU", 1);
+    private static final Metric SPEED = new Metric("ops/s");
+    private static final Metric CPU = new Metric("CPU");
 
-    private final Measurements measurements = new Measurements("load", List.of(SPEED, CPU));
+    private final Measurements measurements = new Measurements("load", SPEED, CPU);
 
     @Test
     void ratiosArePairedWithinTheRoundBeforeTheMedianIsTaken() {
@@ -24,30 +25,39 @@ class MeasurementsTest {
         add("B", 100, 3);
         add("A", 30, 1.5);
         add("B", 10, 3);
-        assertThat(measurements.table("B")).isEqualTo("""
-                        | load | server |    ops/s |      CPU |
-                        | ---- | ------ | -------: | -------: |
-                        | put  | A      |      200 |      1.5 |
-                        | put  | B      |      100 |      3.0 |
-                        | put  | ratio  | **3.00** | **0.50** |
-                        """);
+        assertThat(measurements.table(List.of("A", "B"))).isEqualTo("""
+                | load | A, ops/s | B, ops/s | A, CPU | B, CPU |
+                |---|---:|---:|---:|---:|
+                | put | 200 | 100 | 1.5 | 3 |
+                """);
+        assertThat(measurements.ratios("A", "B")).isEqualTo("""
+                | load | A / B, ops/s | A / B, CPU |
+                |---|---:|---:|
+                | put | 3.00 | 0.50 |
+                """);
     }
 
     @Test
-    void aSingleServerHasNoRatio() {
+    void aServerWithoutNumbersHasEmptyCells() {
         add("A", 300, 1);
-        assertThat(measurements.table("B")).contains("| put  | A ").doesNotContain("ratio");
+
+        assertThat(measurements.table(List.of("A", "B"))).contains("| put | 300 |  | 1 |  |");
+        assertThat(measurements.ratios("A", "B")).contains("| put |  |  |");
     }
 
     @Test
-    void extremesAreShownBesideTheMedianAndSetSideBySide() {
-        Measurements gaps = new Measurements("what", List.of(CPU, CPU.least("least"), CPU.most("most")));
-        List.of(1.0, 9.0, 2.0).forEach(value -> gaps.add("kill", "A", Map.of(CPU, value)));
-        List.of(4.0, 3.0, 5.0).forEach(value -> gaps.add("kill", "B", Map.of(CPU, value)));
-        assertThat(gaps.table("B"))
-                .contains("| kill | A      |      2.0 |      1.0 |      9.0 |")
-                .contains("| kill | ratio  | **0.40** | **0.33** | **1.80** |");
-        assertThat(gaps.json()).contains("\"values\":{\"CPU\":9.000}");
+    void theWorstRoundIsShownBesideTheMedian() {
+        Metric worst = new Metric("worst", true);
+        Measurements gaps = new Measurements("what", Metric.VALUE, worst);
+        List.of(1.0, 9.0, 2.0).forEach(value -> gaps.add("kill", "A", Map.of(Metric.VALUE, value, worst, value)));
+
+        assertThat(gaps.table(List.of("A"))).contains("| what | A | A, worst |", "| kill | 2 | 9 |");
+    }
+
+    @Test
+    void smallFractionsHaveTwoDigits() {
+        assertThat(Stream.of(0.0, 0.1, 1.44, 9.97, 22.4, 59_058.2).map(Metric::format))
+                .containsExactly("0", "0.10", "1.4", "10", "22", "59,058");
     }
 
     @Test

@@ -23,7 +23,7 @@ class ServerProcessTest {
     void theServerIsStoppedBySigterm() throws Exception {
         try (ServerProcess server = start("exec sleep 100")) {
             assertThat(server.usage()).isPresent();
-            assertThat(server.stop()).isPositive();
+            server.stop();
             assertThat(server.usage()).isEmpty();
         }
         assertThat(complaints).isEmpty();

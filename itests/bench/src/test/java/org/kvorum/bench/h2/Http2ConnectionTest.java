@@ -189,7 +189,7 @@ class Http2ConnectionTest {
     }
 
     private void open(InetSocketAddress address) throws Exception {
-        Links opened = Links.open(List.of(address), 1, 1);
+        Links opened = Links.open(List.of(address), 1);
         links = opened;
         opened.awaitUp(Duration.ofMinutes(2));
     }

@@ -3,7 +3,6 @@ package org.kvorum.bench.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 import java.util.zip.Deflater;
@@ -11,11 +10,10 @@ import org.junit.jupiter.api.Test;
 
 class ContentsTest {
 
-    private static final Contents PLAIN = new Contents(false);
-    private static final Contents ENCRYPTED = new Contents(true);
+    private static final Contents CONTENTS = new Contents();
 
     private static byte[] pod(long number, int version) {
-        return PLAIN.value(Resource.PODS, number, version);
+        return CONTENTS.value(Resource.PODS, number, version);
     }
 
     @Test
@@ -27,13 +25,13 @@ class ContentsTest {
         assertThat(sizes[1_000]).isBetween(9_500, 10_500);
         assertThat(IntStream.of(sizes).filter(size -> size > 70_000).count()).isBetween(10L, 40L);
         assertThat(new PodSource(1, Contents.SETTINGS).managedFields().length()).isBetween(4_500, 5_500);
-        assertThat(PLAIN.value(Resource.LEASES, 1, 1).length).isBetween(450, 550);
-        assertThat(PLAIN.value(Resource.EVENTS, 1, 1).length).isBetween(450, 550);
+        assertThat(CONTENTS.value(Resource.LEASES, 1, 1).length).isBetween(450, 550);
+        assertThat(CONTENTS.value(Resource.EVENTS, 1, 1).length).isBetween(450, 550);
     }
 
     @Test
     void aPodHasTheNameOfItsKey() {
-        String key = text(PLAIN.key(Resource.PODS, 7));
+        String key = text(CONTENTS.key(Resource.PODS, 7));
         assertThat(key).matches("/registry/pods/team-[0-9a-f]/service-\\w{6}-\\w{10}-\\w{5}");
         assertThat(text(pod(7, 1))).startsWith("k8s\0").contains(key.substring(key.lastIndexOf('/') + 1));
     }
@@ -42,7 +40,7 @@ class ContentsTest {
     void eachObjectHasItsOwnKey() {
         for (Resource resource : Resource.values()) {
             assertThat(IntStream.range(0, 30_000)
-                            .mapToObj(number -> text(PLAIN.key(resource, number)))
+                            .mapToObj(number -> text(CONTENTS.key(resource, number)))
                             .distinct()
                             .count())
                     .isEqualTo(30_000);
@@ -63,16 +61,6 @@ class ContentsTest {
     void aPodShrinksNoMoreThanARealOne() {
         byte[] pod = pod(7, 1);
         assertThat((double) pod.length / deflated(pod)).isBetween(2.8, 3.4);
-    }
-
-    @Test
-    void encryptedVersionsHaveTheSameSizeAndDoNotShrinkEvenTogether() {
-        byte[] first = ENCRYPTED.value(Resource.PODS, 7, 1);
-        byte[] second = ENCRYPTED.value(Resource.PODS, 7, 2);
-        byte[] both =
-                ByteBuffer.allocate(2 * first.length).put(first).put(second).array();
-        assertThat(first).hasSameSizeAs(pod(7, 1));
-        assertThat(deflated(both)).isGreaterThan(both.length * 99 / 100);
     }
 
     private static String text(byte[] bytes) {

@@ -38,7 +38,7 @@ class ModelTest {
 
     @Test
     void aHundredNodesWriteTheirSharesInASecond() {
-        model.resize(100).forEach(this::apply);
+        model.create(100).forEach(this::apply);
         assertThat(counts).isEqualTo(Map.of("LEASES create", 100, "PODS create", 3_000));
         counts.clear();
         runSeconds(100, 1);
@@ -49,7 +49,7 @@ class ModelTest {
 
     @Test
     void aPodHasFiveVersionsWhenItIsDeleted() {
-        model.resize(20).forEach(this::apply);
+        model.create(20).forEach(this::apply);
         runSeconds(20, 3_000);
         List<Integer> versions = Stream.generate(model::take)
                 .limit(1_400)
@@ -61,17 +61,16 @@ class ModelTest {
     }
 
     @Test
-    void theCountsAreThoseOfTheWritesWhileTheClusterGrowsAndShrinks() {
-        for (int nodes : new int[] {1, 40, 10}) {
-            model.resize(nodes).forEach(this::apply);
-            runSeconds(nodes, 500);
-            assertThat(model.count(Resource.PODS)).isEqualTo(30L * nodes);
-            for (Resource resource : Resource.values()) {
-                assertThat(existing.stream()
-                                .filter(object -> object.resource == resource)
-                                .count())
-                        .isEqualTo(model.count(resource));
-            }
+    void theCountsAreThoseOfTheWrites() {
+        int nodes = 40;
+        model.create(nodes).forEach(this::apply);
+        runSeconds(nodes, 500);
+        assertThat(model.count(Resource.PODS)).isEqualTo(30L * nodes);
+        for (Resource resource : Resource.values()) {
+            assertThat(existing.stream()
+                            .filter(object -> object.resource == resource)
+                            .count())
+                    .isEqualTo(model.count(resource));
         }
     }
 }

@@ -15,7 +15,7 @@ import org.kvorum.bench.load.WireReader;
 
 class TxnsTest {
 
-    private static final Contents CONTENTS = new Contents(false);
+    private static final Contents CONTENTS = new Contents();
 
     private static WireReader reader(ByteBuf message) {
         return new WireReader().reset(message, 0, message.readableBytes());

@@ -19,8 +19,8 @@ class WatcherTest {
     private static final byte[] KEY = {'k'};
     private static final byte[] VALUE = {'v'};
 
-    private final Run run = new Run(
-            new EmbeddedChannel().eventLoop(), new Timing(1, Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1)));
+    private final Run run =
+            new Run(new EmbeddedChannel().eventLoop(), new Timing(Duration.ofHours(1), Duration.ofHours(1)));
     private final Watcher watcher = new Watcher(run, Resource.PODS);
 
     private void receive(long headerRevision, long... eventRevisions) {

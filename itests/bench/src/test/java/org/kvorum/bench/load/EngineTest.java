@@ -23,7 +23,7 @@ import org.kvorum.bench.h2.Method;
 
 class EngineTest {
 
-    private static final Plan BRIEF = new Plan(8, Duration.ofMillis(100), Duration.ofMillis(400), 0, 0, 1);
+    private static final Plan BRIEF = new Plan(8, Duration.ofMillis(100), Duration.ofMillis(400), 0, 0);
 
     private final FakeEtcd server = new FakeEtcd();
     private final Keys keys = new Keys("k/", 100);
@@ -45,8 +45,8 @@ class EngineTest {
             puts.incrementAndGet();
             return header;
         });
-        try (Engine engine = engine(4, 2)) {
-            Result result = engine.run(new PutLoad(keys, values, false), Plan.ofTotal(7, 1_001));
+        try (Engine engine = engine(4)) {
+            Result result = engine.run(new PutLoad(keys, values), Plan.ofTotal(7, 1_001));
             assertThat(result.operations()).isEqualTo(1_001);
             assertThat(result.latencies().getTotalCount()).isEqualTo(1_001);
             assertThat(result.errors()).isEmpty();
@@ -58,12 +58,12 @@ class EngineTest {
     @Tag("full")
     void aTimedRunMeasuresItsIntervalOnly() throws Exception {
         server.unary(Method.PUT.path(), request -> header);
-        try (Engine engine = engine(2, 1)) {
-            Result result = engine.run(new PutLoad(keys, values, true), BRIEF);
+        try (Engine engine = engine(2)) {
+            Result result = engine.run(new PutLoad(keys, values), BRIEF);
             assertThat(result.operations()).isPositive();
             assertThat(result.seconds()).isGreaterThan(0.35);
-            assertThat(result.latencyMicros(50)).isPositive().isLessThanOrEqualTo(result.latencyMicrosMax());
-            assertThat(result.notes()).isEmpty();
+            assertThat(result.latencyMicros(50)).isPositive().isLessThanOrEqualTo(result.latencyMicros(100));
+            assertThat(result.unanswered()).isZero();
         }
     }
 
@@ -71,11 +71,10 @@ class EngineTest {
     @Tag("full")
     void anOpenLoopKeepsItsRate() throws Exception {
         server.unary(Method.PUT.path(), request -> header);
-        try (Engine engine = engine(2, 1)) {
+        try (Engine engine = engine(2)) {
             // a low rate, which a busy machine can reach too
-            Plan plan = new Plan(50, Duration.ofMillis(300), Duration.ofSeconds(2), 0, 40, 1);
-            assertThat(engine.run(new PutLoad(keys, values, true), plan).perSecond())
-                    .isBetween(20.0, 60.0);
+            Plan plan = new Plan(50, Duration.ofMillis(300), Duration.ofSeconds(2), 0, 40);
+            assertThat(engine.run(new PutLoad(keys, values), plan).perSecond()).isBetween(20.0, 60.0);
         }
     }
 
@@ -88,8 +87,8 @@ class EngineTest {
             }
             return header;
         });
-        try (Engine engine = engine(1, 1)) {
-            Result result = engine.run(new PutLoad(keys, values, true), Plan.ofTotal(1, 10));
+        try (Engine engine = engine(1)) {
+            Result result = engine.run(new PutLoad(keys, values), Plan.ofTotal(1, 10));
             assertThat(result.errors()).containsExactly(Map.entry("Unavailable: no leader", 5L));
             assertThat(result.operations()).isEqualTo(5);
         }
@@ -98,27 +97,9 @@ class EngineTest {
     @Test
     void readsThatFindNothingAreErrors() throws Exception {
         server.unary(Method.RANGE.path(), request -> header);
-        try (Engine engine = engine(1, 1)) {
-            Result result = engine.run(new RangeLoad(keys, values, false, false), Plan.ofTotal(1, 3));
+        try (Engine engine = engine(1)) {
+            Result result = engine.run(new RangeLoad(keys), Plan.ofTotal(1, 3));
             assertThat(result.errors()).containsExactly(Map.entry("unexpected answer", 3L));
-        }
-    }
-
-    @Test
-    void leasesAreKeptAliveOnOneStreamEach() throws Exception {
-        AtomicInteger leases = new AtomicInteger();
-        AtomicInteger streams = new AtomicInteger();
-        server.unary(Method.LEASE_GRANT.path(), request -> bytes(out -> Wire.number(out, 2, leases.incrementAndGet())))
-                .streaming(Method.LEASE_KEEP_ALIVE.path(), responses -> {
-                    streams.incrementAndGet();
-                    return onEach(request -> responses.onNext(bytes(out -> Wire.number(out, 3, 60))));
-                });
-        try (Engine engine = engine(2, 1)) {
-            Result result = engine.run(new KeepAliveLoad(60), Plan.ofTotal(8, 100));
-            assertThat(result.errors()).isEmpty();
-            assertThat(result.operations()).isEqualTo(100);
-            assertThat(leases).hasValue(8);
-            assertThat(streams).hasValue(8);
         }
     }
 
@@ -140,7 +121,7 @@ class EngineTest {
                     });
                     return header;
                 });
-        try (Engine engine = engine(3, 1)) {
+        try (Engine engine = engine(3)) {
             Result result = new WatchFanout("watched", 20, 5, 64, 2).run(engine, BRIEF);
             assertThat(watchers).hasSize(20);
             assertThat(result.errors()).isEmpty();
@@ -149,10 +130,9 @@ class EngineTest {
         }
     }
 
-    private Engine engine(int connections, int threads) throws Exception {
+    private Engine engine(int connections) throws Exception {
         server.start();
-        return Engine.open(
-                List.of(server.address()), connections, threads, Optional::empty, (what, seconds, perSecond) -> {});
+        return Engine.open(List.of(server.address()), connections, Optional::empty, (what, seconds, perSecond) -> {});
     }
 
     /** Returns a WatchResponse with one event, whose pair has the key and value of the PutRequest. */

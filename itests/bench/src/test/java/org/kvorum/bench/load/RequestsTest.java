@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kvorum.bench.h2.Method;
 
 class RequestsTest {
 
@@ -18,7 +17,7 @@ class RequestsTest {
 
     @Test
     void putsCarryKeyAndValue() {
-        ByteBuf out = written(new PutLoad(keys, values, true).session(0, 1, 1));
+        ByteBuf out = written(new PutLoad(new Keys("k/", 1), values).session(0, 1, 1));
         WireReader reader = new WireReader().reset(out, 0, out.readableBytes());
         assertThat(reader.next()).isTrue();
         assertThat(reader.field()).isEqualTo(1);
@@ -31,7 +30,7 @@ class RequestsTest {
 
     @Test
     void fillWritesEveryKeyOnce() {
-        FillLoad load = new FillLoad(keys, values, 3);
+        FillLoad load = new FillLoad(keys, values, 3, 0);
         Session session = load.session(0, 1, 1);
         List<String> written = new ArrayList<>();
         for (long i = 0; i < load.operations(); i++) {
@@ -47,28 +46,6 @@ class RequestsTest {
             }
         }
         assertThat(written).hasSize(7).doesNotHaveDuplicates().contains("k/0000000006");
-    }
-
-    @Test
-    void fillOneByOneSendsPlainPuts() {
-        Session session = new FillLoad(keys, values, 1).session(0, 1, 1);
-        assertThat(session.method()).isEqualTo(Method.PUT);
-        written(session);
-        ByteBuf second = written(session);
-        WireReader put = new WireReader().reset(second, 0, second.readableBytes());
-        assertThat(put.next()).isTrue();
-        assertThat(text(second, put)).isEqualTo("k/0000000001");
-    }
-
-    @Test
-    void aPageIsARangeOfSuccessiveKeys() {
-        ByteBuf out = written(new RangeLoad(new Keys("k/", 1000), values, false, true, 1000).session(0, 1, 1));
-        WireReader range = new WireReader().reset(out, 0, out.readableBytes());
-        assertThat(range.next()).isTrue();
-        assertThat(text(out, range)).isEqualTo("k/0000000000");
-        assertThat(range.next()).isTrue();
-        assertThat(text(out, range)).isEqualTo("k/0000001000");
-        assertThat(range.next()).isFalse();
     }
 
     @Test

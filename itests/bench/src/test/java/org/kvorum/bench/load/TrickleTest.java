@@ -26,17 +26,18 @@ class TrickleTest {
                 })
                 .start()) {
             try (Trickle trickle = Trickle.start(
-                    List.of(server.address(), server.address()),
+                    server.address(),
                     Duration.ofMillis(2),
                     Duration.ofMillis(200),
                     new Keys("t/", 10),
                     new Values(8, 1))) {
-                await(() -> trickle.successes().size() > 10);
+                await(() -> count(trickle, true) > 10);
+                long failed = count(trickle, false);
                 refusing.set(true);
-                await(() -> trickle.failures().getOrDefault("Unavailable: no leader", 0L) > 10);
+                await(() -> count(trickle, false) > failed + 10);
                 refusing.set(false);
-                int before = trickle.successes().size();
-                await(() -> trickle.successes().size() > before + 5);
+                long before = count(trickle, true);
+                await(() -> count(trickle, true) > before + 5);
             }
         }
     }
@@ -46,13 +47,17 @@ class TrickleTest {
         try (FakeEtcd server =
                 new FakeEtcd().streaming(Method.PUT.path(), FakeEtcd::silence).start()) {
             try (Trickle trickle = Trickle.start(
-                    List.of(server.address()),
+                    server.address(),
                     Duration.ofMillis(2),
                     Duration.ofMillis(20),
                     new Keys("t/", 10),
                     new Values(8, 1))) {
-                await(() -> trickle.failures().getOrDefault("Canceled: cancelled by the client", 0L) > 5);
-                assertThat(trickle.successes()).isEmpty();
+                // Until it has a connection, puts fail at once.
+                await(() -> trickle.awaitSentBefore(Ticks.nanos()).stream()
+                                .filter(put -> put.ended() > put.sent())
+                                .count()
+                        > 5);
+
                 assertThat(trickle.awaitSentBefore(Ticks.nanos()))
                         .hasSizeGreaterThan(5)
                         .noneMatch(Trickle.Outcome::ok);
@@ -67,5 +72,11 @@ class TrickleTest {
         assertThat(Trickle.longestGapNanos(successes, 5, 40)).isEqualTo(20);
         assertThat(Trickle.longestGapNanos(List.of(1L, 4L, 30L), 5, 31)).isEqualTo(26);
         assertThat(Trickle.longestGapNanos(List.of(), 5, 31)).isEqualTo(26);
+    }
+
+    private static long count(Trickle trickle, boolean ok) {
+        return trickle.awaitSentBefore(Ticks.nanos()).stream()
+                .filter(put -> put.ok() == ok)
+                .count();
     }
 }
