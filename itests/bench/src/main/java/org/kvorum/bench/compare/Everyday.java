@@ -56,7 +56,9 @@ public record Everyday(List<Phase> phases, int writes, int etcdWrites, int stepS
     }
 
     private static Map<Metric, Double> values(double cpu, Histogram latencies) {
-        return latencies.getTotalCount() == 0 ? Map.of(CPU, cpu) : Map.of(CPU, cpu, Metric.P99, latencies.getValueAtPercentile(99) / 1e6);
+        return latencies.getTotalCount() == 0
+                ? Map.of(CPU, cpu)
+                : Map.of(CPU, cpu, Metric.P99, latencies.getValueAtPercentile(99) / 1e6);
     }
 
     public Measurements run(Comparison comparison) throws IOException, InterruptedException {

@@ -52,7 +52,6 @@ public abstract class Call {
      */
     protected abstract void onMessage(ByteBuf in, int offset, int length);
 
-
     /**
      * Called when the call has ended; no other event follows. A status other than 0 is a failure; its message may be
      * empty.
