@@ -23,6 +23,7 @@ final class ChannelBacklog extends ChannelDuplexHandler {
 
     private final Channel channel;
     private final ConnectionMemory.Account memory;
+    private long backlogBytes;
     private long chargedBytes;
     private boolean polling;
 
@@ -52,13 +53,16 @@ final class ChannelBacklog extends ChannelDuplexHandler {
     }
 
     private void charge() {
-        long bytes = pendingBytes();
-        if (bytes != chargedBytes && !memory.useForResponses(bytes - chargedBytes, bytes < chargedBytes)) {
+        long backlog = pendingBytes();
+        long bytes = Math.max(0, backlog - memory.begunBytes);
+        boolean read = backlog < backlogBytes;
+        if ((bytes != chargedBytes || read) && !memory.useForResponses(bytes - chargedBytes, read)) {
             memory.disconnectNow();
             return;
         }
+        backlogBytes = backlog;
         chargedBytes = bytes;
-        if (bytes > 0 && !polling) {
+        if (backlog > 0 && !polling) {
             polling = true;
             memory.later(POLL_MILLIS, () -> {
                 polling = false;

@@ -256,6 +256,9 @@ public final class ConnectionMemory {
         /** When the client last took a part of them. Guarded by {@link #slowReaders}. */
         private long lastReadNanos;
 
+        /** The bytes of incomplete HTTP/2 messages that were passed to the channel. Event loop only. */
+        long begunBytes;
+
         private Account(@Nullable Channel connection) {
             this.connection = connection;
             this.trusted = connection == null;
@@ -342,6 +345,15 @@ public final class ConnectionMemory {
                 }
             }
             return true;
+        }
+
+        /**
+         * Records a change of the bytes that the channel has got from messages which are still charged as a whole. Its
+         * copy of them is outside the heap, and is not charged again: a message must not cost more than the length for
+         * which its stream has {@linkplain #admits waited}. Event loop only.
+         */
+        public void countBegun(long change) {
+            begunBytes += change;
         }
 
         /** Counts a response that was just passed to the event loop, until that has written it. */

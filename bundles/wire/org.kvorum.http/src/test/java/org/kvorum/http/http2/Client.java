@@ -3,6 +3,8 @@ package org.kvorum.http.http2;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -28,7 +30,7 @@ final class Client {
     static final GrpcLimits LIMITS =
             new GrpcLimits(1 << 21, 0, Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20));
 
-    final EmbeddedChannel channel;
+    final EmbeddedChannel channel = new Socket();
     private final DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
     private final ByteBuf received = Unpooled.buffer();
@@ -37,12 +39,34 @@ final class Client {
     /** The number of content bytes on all streams. */
     int dataBytes;
 
+    /** How many more bytes the socket takes. It takes a buffer only as a whole; the others stay in the channel. */
+    long socketBytes = Long.MAX_VALUE;
+
+    private final class Socket extends EmbeddedChannel {
+        @Override
+        protected void doWrite(ChannelOutboundBuffer backlog) {
+            while (backlog.current() instanceof ByteBuf next && next.readableBytes() <= socketBytes) {
+                socketBytes -= next.readableBytes();
+                handleOutboundMessage(next.retain());
+                backlog.remove();
+            }
+        }
+    }
+
     Client(
             @Nullable CallHandler handler,
             Function<WebExchange, CallEvents> web,
             GrpcLimits limits,
             ConnectionMemory memory) {
-        channel = new EmbeddedChannel(new Http2Connection(handler, web, limits, () -> nanos, "", memory.account()));
+        this(handler, web, limits, unused -> memory.account());
+    }
+
+    Client(
+            @Nullable CallHandler handler,
+            Function<WebExchange, CallEvents> web,
+            GrpcLimits limits,
+            Function<Channel, ConnectionMemory.Account> account) {
+        channel.pipeline().addLast(new Http2Connection(handler, web, limits, () -> nanos, "", account.apply(channel)));
         send(Unpooled.wrappedBuffer(Frames.PREFACE));
         frame(Frames.SETTINGS, 0, 0);
         frames();

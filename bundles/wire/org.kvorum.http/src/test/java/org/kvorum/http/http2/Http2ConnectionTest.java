@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.WriteBufferWaterMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,16 +42,14 @@ final class Http2ConnectionTest {
     }
 
     private Client client(GrpcLimits limits, ConnectionMemory memory) {
-        return new Client(
-                exchange -> {
-                    var call = new Call(exchange);
-                    calls.add(call);
-                    exchange.request(1);
-                    return call;
-                },
-                this::page,
-                limits,
-                memory);
+        return new Client(this::begin, this::page, limits, memory);
+    }
+
+    private CallEvents begin(CallTransport exchange) {
+        var call = new Call(exchange);
+        calls.add(call);
+        exchange.request(1);
+        return call;
     }
 
     private CallEvents page(WebExchange request) {
@@ -338,6 +337,43 @@ final class Http2ConnectionTest {
         slow.number(Frames.WINDOW_UPDATE, 1, 1 << 20);
         assertThat(pool.used()).isLessThan(16_000);
         assertThat(call(0).exchange.isReady()).isTrue();
+    }
+
+    /**
+     * Streams wait until there is memory for the length of a message. If it cost more on its way to the socket, clients
+     * that read would be disconnected. It must not cost less than the bytes that the client has not received either.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {30_000, 70_000, 200_000, 400_000, 1_000_000})
+    void aMessageCostsNoMoreWhileTheChannelHasPartsOfIt(int bytes) throws Exception {
+        var random = new Random(bytes);
+        for (int run = 0; run < 20; run++) {
+            var pool = new MemoryBudget.Pool(1L << 30);
+            var memory = new ConnectionMemory(pool, new ServerErrors(""), () -> 0);
+            var slow = new Client(this::begin, this::page, Client.LIMITS, channel -> memory.account(channel));
+            slow.channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(64 * 1024, 256 * 1024));
+            slow.number(Frames.WINDOW_UPDATE, 0, 1 << 30);
+            slow.setting(Frames.SETTING_WINDOW_BYTES, random.nextInt(2 * bytes));
+            slow.socketBytes = 0;
+            calls.clear();
+            int streams = 1 + random.nextInt(2);
+            long total = 0;
+            for (int i = 0; i < streams; i++) {
+                slow.open(2 * i + 1, NONE);
+                for (int messages = 1 + random.nextInt(2); messages > 0; messages--, total += 5 + bytes) {
+                    call(i).exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[bytes]));
+                }
+            }
+            while (slow.dataBytes < total) {
+                slow.socketBytes += random.nextInt(100_000);
+                slow.channel.flush();
+                slow.number(Frames.WINDOW_UPDATE, 2 * random.nextInt(streams) + 1, 1 + random.nextInt(bytes));
+                slow.pass(Duration.ofMillis(100));
+                slow.frames();
+                assertThat(pool.used()).as("run %d", run).isBetween(total - slow.dataBytes, total + 32_000);
+            }
+            assertThat(pool.used()).isLessThan(16_000);
+        }
     }
 
     /** TLS delays the end of a connection, until the client has read its last message. */
