@@ -167,6 +167,24 @@ class OpenDataDirectoryTest {
         }
     }
 
+    /** As in a pod with {@code fsGroup} and two volumes, whose uid has changed. */
+    @Test
+    void linksOfAnEarlierUserOfTheGroupAreFollowed() throws Exception {
+        run(directory, """
+                cp -r %s data && mv data/member/kvorum disk
+                chown -R 4002:4100 data disk && chown 0 data disk
+                chmod -R g+rwX,o= data disk && chmod g+s data data/member
+                as 4002 ln -s "$PWD/disk" data/member/kvorum
+                """.formatted(template.resolve("data")));
+        try (var member = member(directory, 4003)) {
+            member.start();
+            assertThat(directory.resolve("data/member/kvorum")).isSymbolicLink();
+            try (var shell = new ShellClient(directory.resolve("data"))) {
+                shell.await("get k ; put k v", "k\nv\nOK\n"::equals);
+            }
+        }
+    }
+
     /** The member of the user 4002 stands for any process of that user that listens on the socket. */
     @Test
     void rootTalksOnlyToAUserWhoWasGivenTheDataDirectory() throws Exception {

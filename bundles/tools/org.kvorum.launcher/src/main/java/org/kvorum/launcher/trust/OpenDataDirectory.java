@@ -31,10 +31,10 @@ public final class OpenDataDirectory {
         if (!PortableFiles.isPosix(data) || !Files.isDirectory(data)) {
             return;
         }
+        var rule = trust.forData();
         UserPrincipal owner = null;
         try {
             var real = data.toRealPath();
-            var rule = trust.forData();
             boolean isAssigned = rule.whyUnsafe(real.resolve("..").normalize()).isEmpty()
                     && rule.whyUnsafe(data.toAbsolutePath().resolve("..").normalize())
                             .isEmpty();
@@ -43,7 +43,7 @@ public final class OpenDataDirectory {
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("cannot change the permissions of the data directory");
         }
-        removeLinks(settings.ownDirectory().toAbsolutePath(), true, owner);
+        removeLinks(settings.ownDirectory().toAbsolutePath(), true, owner, rule);
     }
 
     /** Returns how to make the stored configurations trusted. */
@@ -88,16 +88,17 @@ public final class OpenDataDirectory {
      * @param owner the user who was given the data directory, and whose links may lead to a disk that is not mounted
      *     yet; {@code null} if any user could have created it
      */
-    private static void removeLinks(Path path, boolean follow, @Nullable UserPrincipal owner) {
+    private static void removeLinks(Path path, boolean follow, @Nullable UserPrincipal owner, TrustedPaths trust) {
         try {
             if (Files.isSymbolicLink(path)
                     && PortableFiles.isForeign(path)
                     && !PortableFiles.leadsToItsOwner(path)
-                    && !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+                    && !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)
+                    && trust.whyUnsafeForNewFiles(path).isPresent()) {
                 remove(path);
             } else if (follow ? Files.isDirectory(path) : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
                 try (var children = Files.newDirectoryStream(path)) {
-                    children.forEach(child -> removeLinks(child, false, owner));
+                    children.forEach(child -> removeLinks(child, false, owner, trust));
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
