@@ -4,6 +4,7 @@ package org.kvorum.http.call;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultMessageSizeEstimator;
 import io.netty.channel.MessageSizeEstimator;
 
@@ -21,10 +22,19 @@ final class ChannelBacklog extends ChannelDuplexHandler {
     private static final MessageSizeEstimator WITH_OBJECTS =
             () -> message -> CONTENT.size(message) + ConnectionMemory.MESSAGE_BYTES;
 
+    /** The objects of a buffer, and Netty's entry for it. */
+    private static final int BUFFER_BYTES = ConnectionMemory.MESSAGE_BYTES + 96;
+
     private final Channel channel;
     private final ConnectionMemory.Account memory;
-    private long backlogBytes;
     private long chargedBytes;
+
+    /** The part of {@link #chargedBytes} that counts as heap. */
+    private long chargedHeapBytes;
+
+    /** The buffers that were written since the backlog was last empty. */
+    private long buffers;
+
     private boolean polling;
 
     private ChannelBacklog(Channel channel, ConnectionMemory.Account memory) {
@@ -36,6 +46,12 @@ final class ChannelBacklog extends ChannelDuplexHandler {
     static void install(Channel channel, ConnectionMemory.Account memory) {
         channel.config().setMessageSizeEstimator(WITH_OBJECTS);
         channel.pipeline().addFirst(new ChannelBacklog(channel, memory));
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        buffers++;
+        var unused = ctx.write(message, promise);
     }
 
     @Override
@@ -53,20 +69,28 @@ final class ChannelBacklog extends ChannelDuplexHandler {
     }
 
     private void charge() {
-        long backlog = pendingBytes();
-        long bytes = Math.max(0, backlog - memory.begunBytes);
-        boolean read = backlog < backlogBytes;
-        if ((bytes != chargedBytes || read) && !memory.useForResponses(bytes - chargedBytes, read)) {
+        long bytes = pendingBytes();
+        buffers = bytes == 0 ? 0 : buffers;
+        // The channel copies each content to direct memory.
+        long heapBytes = memory.isTrusted() ? Math.min(bytes, buffers * BUFFER_BYTES) : bytes;
+        long change = bytes - chargedBytes;
+        long heapChange = heapBytes - chargedHeapBytes;
+        if ((change != 0 || heapChange != 0)
+                && !(memory.useForResponses(heapChange, change < 0) && memory.useForChannel(change - heapChange))) {
             memory.disconnectNow();
             return;
         }
-        backlogBytes = backlog;
         chargedBytes = bytes;
-        if (backlog > 0 && !polling) {
+        chargedHeapBytes = heapBytes;
+        if (bytes > 0 && !polling) {
             polling = true;
             memory.later(POLL_MILLIS, () -> {
                 polling = false;
                 charge();
+                if (chargedBytes == 0) {
+                    // Output may have waited for this: see Account.isChannelFull.
+                    channel.pipeline().fireChannelWritabilityChanged();
+                }
             });
         }
     }

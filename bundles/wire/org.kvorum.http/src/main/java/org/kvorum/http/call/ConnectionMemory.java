@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An unsent message is charged what it keeps alive, until it is dropped: {@linkplain Account#queue on its way} to
  * the event loop, {@linkplain Account#useForResponses in an HTTP/2 stream}, and {@linkplain ChannelBacklog in the
- * channel}.
+ * channel}. The bytes in channels are outside the heap, so trusted connections have a separate limit for them.
  *
  * <p>Streams wait before their responses exhaust the memory. Clients that do not read must not keep it from those that
  * do, so their connections are then closed.
@@ -80,13 +80,16 @@ public final class ConnectionMemory {
     /** The part of {@link #all} that untrusted connections use. */
     private final Pool untrustedPool;
 
+    /** The bytes that wait in the channels of trusted connections. */
+    private final Pool channels;
+
     /** The untrusted connections, the oldest first. Guards itself. */
     private final Set<Channel> untrustedConnections = new LinkedHashSet<>();
 
     /** The connections with unread responses, the least recently read first. Guards itself. */
     private final Set<Account> slowReaders = new LinkedHashSet<>();
 
-    /** The part of {@link #all} for responses. */
+    /** The part of {@link #all} for responses, plus {@link #channels}. */
     private final AtomicLong unreadBytes = new AtomicLong();
 
     /** The responses on their way to an event loop, which {@link #all} does not count yet. */
@@ -97,6 +100,8 @@ public final class ConnectionMemory {
         this.ticker = ticker;
         this.all = all;
         this.untrustedPool = new Pool(all.bytesMax());
+        // By default, Netty's direct memory is 1.5 times the pool, and the peers need some of it.
+        this.channels = new Pool(all.bytesMax() / 4 * 5);
         this.errors = errors;
     }
 
@@ -163,7 +168,7 @@ public final class ConnectionMemory {
     }
 
     private long largeLimit() {
-        return all.bytesMax() / 8 * 7;
+        return channels.used() > channels.bytesMax() / 8 * 7 ? 0 : all.bytesMax() / 8 * 7;
     }
 
     /**
@@ -248,16 +253,16 @@ public final class ConnectionMemory {
         private long taken;
         private boolean closed;
 
-        /** The part of {@link #used} for responses. */
+        /** The part of {@link #used} for responses, plus {@link #inChannel}. */
         private volatile long unread;
+
+        /** What the connection has taken from {@link #channels}. Only the event loop changes it. */
+        private long inChannel;
 
         private final AtomicLong queued = new AtomicLong();
 
         /** When the client last took a part of them. Guarded by {@link #slowReaders}. */
         private long lastReadNanos;
-
-        /** The bytes of incomplete HTTP/2 messages that were passed to the channel. Event loop only. */
-        long begunBytes;
 
         private Account(@Nullable Channel connection) {
             this.connection = connection;
@@ -332,6 +337,34 @@ public final class ConnectionMemory {
             if (change != 0 && !use(change, true)) {
                 return false;
             }
+            countUnread(change, read);
+            return true;
+        }
+
+        /** Like {@link #useForResponses}, for the bytes in the channel of a trusted connection. */
+        synchronized boolean useForChannel(long change) {
+            if (change == 0 || closed) {
+                return true;
+            }
+            long limit = change < 0 ? Long.MAX_VALUE : channels.bytesMax();
+            if (!channels.take(change, limit) && !(evict(change, this) && channels.take(change, limit + limit / 8))) {
+                return false;
+            }
+            inChannel += change;
+            countUnread(change, false);
+            return true;
+        }
+
+        /**
+         * Returns whether more output should stay in the heap, because the channel has a backlog, and the memory for
+         * channels is more than half full, and fuller than the pool. The channel reports a change of its writability
+         * when it is empty. Event loop only.
+         */
+        public boolean isChannelFull() {
+            return inChannel > 0 && channels.used() > Math.max(channels.bytesMax() / 2, all.used() / 4 * 5);
+        }
+
+        private void countUnread(long change, boolean read) {
             long before = unread;
             unread = before + change;
             unreadBytes.addAndGet(change);
@@ -344,16 +377,6 @@ public final class ConnectionMemory {
                     }
                 }
             }
-            return true;
-        }
-
-        /**
-         * Records a change of the bytes that the channel has got from messages which are still charged as a whole. Its
-         * copy of them is outside the heap, and is not charged again: a message must not cost more than the length for
-         * which its stream has {@linkplain #admits waited}. Event loop only.
-         */
-        public void countBegun(long change) {
-            begunBytes += change;
         }
 
         /** Counts a response that was just passed to the event loop, until that has written it. */
@@ -408,7 +431,8 @@ public final class ConnectionMemory {
          */
         public boolean admits(long bytes) {
             long responses = unreadBytes.get();
-            long third = Math.max(0, all.bytesMax() - all.used() + responses) / 3;
+            long total = all.used() + channels.used();
+            long third = Math.max(0, all.bytesMax() - total + responses) / 3;
             if (responses + queuedBytes.get() <= (unread > SMALL_BYTES ? third : 2 * third)) {
                 return true;
             }
@@ -422,7 +446,7 @@ public final class ConnectionMemory {
                 // Responses that could not wait may have taken more. A few such clients must not stop all streams.
                 return unread == 0
                         && slowReaders.size() < FEW_READERS
-                        && all.used() + 4 * queuedBytes.get() <= all.bytesMax();
+                        && total + 4 * queuedBytes.get() <= all.bytesMax();
             }
         }
 
@@ -466,7 +490,8 @@ public final class ConnectionMemory {
                     return false;
                 }
             }
-            long spare = Math.max(SPARE_BYTES_MIN, Math.min(SPARE_BYTES_MAX, (answers ? 0 : next - unread) / 2));
+            long spare = Math.max(
+                    SPARE_BYTES_MIN, Math.min(SPARE_BYTES_MAX, (answers ? 0 : next - (unread - inChannel)) / 2));
             if (next > taken) {
                 boolean small = next <= SMALL_BYTES;
                 long limit = small || answers ? all.bytesMax() : largeLimit();
@@ -495,6 +520,7 @@ public final class ConnectionMemory {
             if (!closed) {
                 closed = true;
                 release(taken, untrusted);
+                channels.release(inChannel);
                 unreadBytes.addAndGet(-unread);
                 forget();
                 synchronized (slowReaders) {

@@ -277,7 +277,7 @@ final class FrameWriter {
         if (!channel.isWritable()) {
             flush();
         }
-        return channel.isWritable();
+        return channel.isWritable() && !connection.memory().isChannelFull();
     }
 
     private void finish(Http2Stream call, OutboundItem end) {

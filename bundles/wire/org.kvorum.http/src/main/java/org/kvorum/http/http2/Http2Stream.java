@@ -68,8 +68,6 @@ final class Http2Stream implements CallTransport, WebExchange {
     private int pending;
     /** The memory of the items that are not written completely. */
     private long keptBytes;
-    /** How much of the first of them is written. */
-    private int begunBytes;
     /** How much of a message has to follow what is written. */
     private long messageLeft;
 
@@ -411,11 +409,6 @@ final class Http2Stream implements CallTransport, WebExchange {
         connection.writer.count(pendingChange, keptChange);
     }
 
-    private void setBegun(int bytes) {
-        memory().countBegun(bytes - begunBytes);
-        begunBytes = bytes;
-    }
-
     /** Returns the output to continue with, {@code null} if there is none. */
     @Nullable
     OutboundItem next() {
@@ -447,21 +440,17 @@ final class Http2Stream implements CallTransport, WebExchange {
         int left = length;
         int sent = length;
         long dropped = 0;
-        int begun = begunBytes;
         for (var output = next(); left > 0 && output != null; output = next()) {
             messageLeft += output.messageBytes();
             int written = output.write(out, left);
             messageLeft -= written;
             left -= written;
-            begun += written;
             if (output.remaining() == 0) {
-                begun = 0;
                 sent += ConnectionMemory.MESSAGE_BYTES;
                 dropped += output.keptBytes();
             }
         }
         count(-length, -dropped);
-        setBegun(begun);
         credit -= length;
         int before = UNSENT.getAndAdd(this, -sent);
         if (before >= readyBytes && before - sent < readyBytes && events != null) {
@@ -498,7 +487,6 @@ final class Http2Stream implements CallTransport, WebExchange {
     void discardOutput() {
         ending = true;
         count(-pending, -keptBytes);
-        setBegun(0);
         for (; first != null; first = first.next) {
             first.release();
         }

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.WriteBufferWaterMark;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -340,40 +341,69 @@ final class Http2ConnectionTest {
     }
 
     /**
-     * Streams wait until there is memory for the length of a message. If it cost more on its way to the socket, clients
-     * that read would be disconnected. It must not cost less than the bytes that the client has not received either.
+     * A burst of messages waits for sockets that take little at once, as on a real network. Long messages of streams
+     * may fill two thirds of the pool. Responses of up to 64 KiB cannot wait, and also have the channels' memory.
      */
     @ParameterizedTest
-    @ValueSource(ints = {30_000, 70_000, 200_000, 400_000, 1_000_000})
-    void aMessageCostsNoMoreWhileTheChannelHasPartsOfIt(int bytes) throws Exception {
+    @CsvSource({"5000, 170", "30000, 170", "60000, 170", "100000, 66", "200000, 66", "400000, 66", "1000000, 66"})
+    void disconnectsNoClientOfABurstThatFits(int bytes, int percentOfPool) throws Exception {
         var random = new Random(bytes);
-        for (int run = 0; run < 20; run++) {
-            var pool = new MemoryBudget.Pool(1L << 30);
-            var memory = new ConnectionMemory(pool, new ServerErrors(""), () -> 0);
-            var slow = new Client(this::begin, this::page, Client.LIMITS, channel -> memory.account(channel));
-            slow.channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(64 * 1024, 256 * 1024));
-            slow.number(Frames.WINDOW_UPDATE, 0, 1 << 30);
-            slow.setting(Frames.SETTING_WINDOW_BYTES, random.nextInt(2 * bytes));
-            slow.socketBytes = 0;
-            calls.clear();
-            int streams = 1 + random.nextInt(2);
-            long total = 0;
-            for (int i = 0; i < streams; i++) {
-                slow.open(2 * i + 1, NONE);
-                for (int messages = 1 + random.nextInt(2); messages > 0; messages--, total += 5 + bytes) {
-                    call(i).exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[bytes]));
+        var pool = new MemoryBudget.Pool(16 << 20);
+        var memory = new ConnectionMemory(pool, new ServerErrors(""), () -> 0);
+        // The second burst finds out whether the first has released everything.
+        for (int burst = 0; burst < 2; burst++) {
+            var expectedBytes = new LinkedHashMap<Client, Integer>();
+            for (long total = 0; total < pool.bytesMax() * percentOfPool / 100; ) {
+                var slow = new Client(this::begin, this::page, Client.LIMITS, channel -> memory.account(channel));
+                memory.account(slow.channel).trust();
+                slow.channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(64 * 1024, 256 * 1024));
+                slow.number(Frames.WINDOW_UPDATE, 0, 1 << 30);
+                slow.setting(Frames.SETTING_WINDOW_BYTES, 1 << 30);
+                slow.socketBytes = random.nextInt(100_000);
+                calls.clear();
+                slow.open(1, NONE);
+                int messages = 1 + (100_000 + random.nextInt(150_000)) / bytes;
+                for (int i = 0; i < messages; i++) {
+                    call(0).exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[bytes]));
                 }
+                slow.channel.runPendingTasks();
+                expectedBytes.put(slow, messages * (5 + bytes));
+                total += messages * (5L + bytes);
             }
-            while (slow.dataBytes < total) {
-                slow.socketBytes += random.nextInt(100_000);
-                slow.channel.flush();
-                slow.number(Frames.WINDOW_UPDATE, 2 * random.nextInt(streams) + 1, 1 + random.nextInt(bytes));
-                slow.pass(Duration.ofMillis(100));
-                slow.frames();
-                assertThat(pool.used()).as("run %d", run).isBetween(total - slow.dataBytes, total + 32_000);
-            }
-            assertThat(pool.used()).isLessThan(16_000);
+            assertThat(pool.used()).isLessThan(pool.bytesMax());
+            expectedBytes.forEach((slow, expected) -> {
+                slow.channel.runPendingTasks();
+                assertThat(slow.channel.isOpen()).isTrue();
+                if (random.nextInt(4) > 0) {
+                    slow.socketBytes = Long.MAX_VALUE;
+                    slow.channel.flush();
+                    slow.pass(Duration.ofMillis(100));
+                    slow.frames();
+                    assertThat(slow.dataBytes).isEqualTo(expected);
+                }
+                slow.channel.finishAndReleaseAll();
+            });
+            assertThat(pool.used()).isZero();
         }
+    }
+
+    /** Direct memory is limited too. */
+    @Test
+    void limitsTheBytesThatWaitInChannels() throws Exception {
+        var pool = new MemoryBudget.Pool(1 << 20);
+        var memory = new ConnectionMemory(pool, new ServerErrors(""), () -> 0);
+        var frozen = new ArrayList<Client>();
+        for (int i = 0; i < 50; i++) {
+            var next = new Client(this::begin, this::page, Client.LIMITS, channel -> memory.account(channel));
+            memory.account(next.channel).trust();
+            next.socketBytes = 0;
+            next.open(1, NONE);
+            call(i).exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[60_000]));
+            frozen.add(next);
+            frozen.forEach(each -> each.channel.runPendingTasks());
+        }
+        assertThat(frozen).filteredOn(each -> each.channel.isOpen()).hasSizeBetween(20, 24);
+        frozen.forEach(each -> each.channel.finishAndReleaseAll());
     }
 
     /** TLS delays the end of a connection, until the client has read its last message. */
