@@ -341,7 +341,13 @@ final class FrameWriter {
     void write() {
         if (out.length() > 0) {
             flushNeeded = true;
-            buffers.writeOutput(connection.context());
+            try {
+                buffers.writeOutput(connection.context());
+            } catch (RuntimeException | OutOfMemoryError e) {
+                // The frames are lost. If this is a task, no handler of the channel learns of that.
+                connection.close();
+                throw e;
+            }
         }
     }
 

@@ -2,7 +2,10 @@
 package org.kvorum.http.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -404,6 +407,41 @@ final class Http2ConnectionTest {
         }
         assertThat(frozen).filteredOn(each -> each.channel.isOpen()).hasSizeBetween(20, 24);
         frozen.forEach(each -> each.channel.finishAndReleaseAll());
+    }
+
+    /** Otherwise the client would miss a message without an error, or wait for ever. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 30_000, 300_000})
+    void closesAConnectionWhoseOutputGetsNoBuffer(int bytes) throws Exception {
+        // Its backlog keeps the buffer that the connections of a thread share.
+        var frozen = client(Client.LIMITS);
+        frozen.socketBytes = 0;
+        frozen.frame(Frames.PING, 0, 0, new int[8]);
+        client.number(Frames.WINDOW_UPDATE, 0, 1 << 30);
+        client.setting(Frames.SETTING_WINDOW_BYTES, 1 << 30);
+        client.open(1, NONE);
+        client.channel.config().setAllocator(new AbstractByteBufAllocator() {
+            @Override
+            protected ByteBuf newHeapBuffer(int capacity, int capacityMax) {
+                return Unpooled.buffer(capacity, capacityMax);
+            }
+
+            @Override
+            protected ByteBuf newDirectBuffer(int capacity, int capacityMax) {
+                throw new OutOfMemoryError("no direct memory");
+            }
+
+            @Override
+            public boolean isDirectBufferPooled() {
+                return false;
+            }
+        });
+
+        call(0).exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[bytes]));
+        assertThatThrownBy(client.channel::runPendingTasks).hasMessage("no direct memory");
+        frozen.channel.finishAndReleaseAll();
+
+        assertThat(client.channel.isOpen()).isFalse();
     }
 
     /** TLS delays the end of a connection, until the client has read its last message. */
