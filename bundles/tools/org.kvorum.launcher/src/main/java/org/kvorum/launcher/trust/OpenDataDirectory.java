@@ -94,7 +94,7 @@ public final class OpenDataDirectory {
                     && PortableFiles.isForeign(path)
                     && !PortableFiles.leadsToItsOwner(path)
                     && !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)
-                    && trust.whyUnsafeForNewFiles(path).isPresent()) {
+                    && trust.whyUnsafe(path).isPresent()) {
                 remove(path);
             } else if (follow ? Files.isDirectory(path) : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
                 try (var children = Files.newDirectoryStream(path)) {
