@@ -50,6 +50,12 @@ final class UnsentMessagesTest {
     /** For the hub's own budget, the write buffer, and the copies that threads are working on. */
     private static final long SLACK_BYTES = 8 << 20;
 
+    /** For the copies of the messages that the gateway's threads are converting to JSON. */
+    private static final long JSON_BYTES = 4 << 20;
+
+    /** The objects of a closed connection, without any message, stay until its event loop has run its last task. */
+    private static final long CLOSED_BYTES = 4 << 10;
+
     private static final int SAMPLES = 4;
     private static final int CLIENTS = 100;
 
@@ -192,7 +198,8 @@ final class UnsentMessagesTest {
                 samples.add(sample);
             }
         }
-        samples.add(fixture.heap());
+        var closed = fixture.heap();
+        samples.add(new Sample(closed.liveBytes(), closed.countedBytes() + CLOSED_BYTES * work.clients()));
         fixture.await("the end of the calls", () -> fixture.heap().countedBytes() < 100_000);
         // The writes have changed the Raft log and the caches, so the idle heap is measured afterwards.
         long idle = fixture.heap().liveBytes();
@@ -201,7 +208,8 @@ final class UnsentMessagesTest {
                 .max(Comparator.comparingLong(sample -> sample.liveBytes() - sample.countedBytes() / 4 * 5))
                 .orElseThrow();
         var summary = (worst.liveBytes() - idle) / 1024 + " KiB live, " + worst.countedBytes() / 1024 + " KiB counted";
-        assertThat(worst.liveBytes() - idle).as(summary).isLessThan(worst.countedBytes() / 4 * 5 + SLACK_BYTES);
+        long slack = SLACK_BYTES + (transport.isGrpc() ? 0 : JSON_BYTES);
+        assertThat(worst.liveBytes() - idle).as(summary).isLessThan(worst.countedBytes() / 4 * 5 + slack);
         return summary + ", at most " + (peak(samples) >> 10) + " KiB";
     }
 
