@@ -21,7 +21,7 @@ import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.raft.SoftState;
 
-/** The Raft loop of one member, in virtual time and without ticks. The test plays its disk and its peers. */
+/** The Raft loop of one member, in virtual time. The test plays its disk and its peers, and may start its ticks. */
 final class DrivenLoop implements ConsensusOutput {
     static final Duration TICK = Duration.ofMillis(100);
 
@@ -33,6 +33,7 @@ final class DrivenLoop implements ConsensusOutput {
     final RaftLog log = new RaftLog();
     final List<Message> sent = new ArrayList<>();
     final List<Ready> unwritten = new ArrayList<>();
+    final List<ReadState> reads = new ArrayList<>();
     final ConsensusLoop loop;
 
     /** The commit index that other threads saw when committed entries were last passed on. */
@@ -118,7 +119,9 @@ final class DrivenLoop implements ConsensusOutput {
     }
 
     @Override
-    public void read(List<ReadState> reads) {}
+    public void read(List<ReadState> answers) {
+        reads.addAll(answers);
+    }
 
     @Override
     public void changed(SoftState state) {}
