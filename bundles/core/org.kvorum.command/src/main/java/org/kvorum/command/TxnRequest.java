@@ -59,6 +59,20 @@ public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<Re
         return new TxnRequest(compare, success, failure);
     }
 
+    /** Returns whether it bypasses the log: both branches have only ranges. As in etcd, a nested one is a write. */
+    public boolean isReadOnly() {
+        return areRanges(success) && areRanges(failure);
+    }
+
+    private static boolean areRanges(List<RequestOp> branch) {
+        for (var op : branch) {
+            if (!(op instanceof RequestOp.Range)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns whether it is nested deeper than members can read. */
     public boolean isTooDeep() {
         return isDeeperThan(DEPTH_MAX);

@@ -67,7 +67,8 @@ public final class KvService extends MemberRpcService {
                     keys.range(request, context.caller()),
                     reply,
                     result -> longResponses.of(rows(result)),
-                    result -> responses.range(rows(result)));
+                    result -> responses.range(rows(result)),
+                    UnaryReplies.repetition(this::range, context, message, reply));
         }
     }
 
@@ -92,7 +93,12 @@ public final class KvService extends MemberRpcService {
     private void txn(RpcContext context, Bytes message, UnaryReply reply) {
         var request = TxnRequest.decode(message);
         if (!UnaryReplies.refused(checks.txn(request), reply)) {
-            UnaryReplies.respond(keys.txn(request, context.caller()), reply, longResponses::of, this::written);
+            UnaryReplies.respond(
+                    keys.txn(request, context.caller()),
+                    reply,
+                    longResponses::of,
+                    this::written,
+                    request.isReadOnly() ? UnaryReplies.repetition(this::txn, context, message, reply) : null);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
+import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryHandler;
 import org.kvorum.api.rpc.UnaryReply;
@@ -44,18 +46,47 @@ final class UnaryReplies {
             UnaryReply reply,
             Function<T, @Nullable LargeMessage> longEncoder,
             Function<T, Bytes> encoder) {
+        respond(result, reply, longEncoder, encoder, null);
+    }
+
+    /**
+     * Responds like {@link #respond(CompletableFuture, UnaryReply, Function, Function)}.
+     *
+     * @param repeat see {@link UnaryReply#sendOrRepeat}; {@code null} if the call may have changed something
+     */
+    static <T> void respond(
+            CompletableFuture<T> result,
+            UnaryReply reply,
+            Function<T, @Nullable LargeMessage> longEncoder,
+            Function<T, Bytes> encoder,
+            @Nullable Runnable repeat) {
         // Fast path: many reads are complete already.
         if (result.isDone() && !result.isCompletedExceptionally()) {
-            send(reply, longEncoder, encoder, result.join());
+            send(reply, longEncoder, encoder, repeat, result.join());
             return;
         }
         var unused = result.whenComplete(UnexpectedErrors.logged((value, failure) -> {
             if (failure != null) {
                 reply.fail(RpcException.of(failure));
             } else {
-                send(reply, longEncoder, encoder, value);
+                send(reply, longEncoder, encoder, repeat, value);
             }
         }));
+    }
+
+    /** Returns a task for {@link UnaryReply#sendOrRepeat} that passes the call to its handler again. */
+    static Runnable repetition(UnaryHandler handler, RpcContext context, Bytes request, UnaryReply reply) {
+        return () -> {
+            try {
+                if (context.isCancelled()) {
+                    reply.fail(RpcException.of(new CancellationException()));
+                } else {
+                    handler.handle(context, request, reply);
+                }
+            } catch (RuntimeException e) {
+                reply.fail(RpcException.of(e));
+            }
+        };
     }
 
     /** Rejects the call if there is an error; returns whether it did. */
@@ -68,7 +99,11 @@ final class UnaryReplies {
     }
 
     private static <T> void send(
-            UnaryReply reply, Function<T, @Nullable LargeMessage> longEncoder, Function<T, Bytes> encoder, T value) {
+            UnaryReply reply,
+            Function<T, @Nullable LargeMessage> longEncoder,
+            Function<T, Bytes> encoder,
+            @Nullable Runnable repeat,
+            T value) {
         LargeMessage longResponse;
         Bytes response;
         try {
@@ -78,10 +113,12 @@ final class UnaryReplies {
             reply.fail(RpcException.of(e));
             return;
         }
-        if (longResponse == null) {
-            reply.send(response);
-        } else {
+        if (longResponse != null) {
             reply.send(longResponse);
+        } else if (repeat != null) {
+            reply.sendOrRepeat(response, repeat);
+        } else {
+            reply.send(response);
         }
     }
 }

@@ -5,8 +5,13 @@ import java.util.Optional;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.rpc.RpcContext;
 
-/** The context of a call without metadata, which is never canceled. */
-public record FakeContext(Caller caller, String remoteAddress) implements RpcContext {
+/** The context of a call without metadata. It is canceled from the beginning, or never. */
+public record FakeContext(Caller caller, String remoteAddress, boolean isCancelled) implements RpcContext {
+    /** Creates the context of a call that is never canceled. */
+    public FakeContext(Caller caller, String remoteAddress) {
+        this(caller, remoteAddress, false);
+    }
+
     /** Returns the context of a user. */
     public static FakeContext user(String name) {
         return new FakeContext(Caller.user(name, 1, ""), "192.0.2.1:5");
@@ -19,9 +24,4 @@ public record FakeContext(Caller caller, String remoteAddress) implements RpcCon
 
     @Override
     public void onCancel(Runnable action) {}
-
-    @Override
-    public boolean isCancelled() {
-        return false;
-    }
 }

@@ -18,11 +18,6 @@ public final class Transactions {
 
     private Transactions() {}
 
-    /** Returns whether every operation of both branches is a range; a nested transaction makes it a write. */
-    public static boolean isReadOnly(TxnRequest txn) {
-        return areRanges(txn.success()) && areRanges(txn.failure());
-    }
-
     /** Returns whether every operation may be served from the local state; also true if there is none. */
     public static boolean isSerializable(TxnRequest txn) {
         return areSerializable(txn.success()) && areSerializable(txn.failure());
@@ -59,15 +54,6 @@ public final class Transactions {
 
     private static long valuesAsKeys(KvStore store, KeyRange keys) {
         return store.usage(keys).bytes() / BYTES_PER_KEY;
-    }
-
-    private static boolean areRanges(List<RequestOp> branch) {
-        for (var op : branch) {
-            if (!(op instanceof RequestOp.Range)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static boolean areSerializable(List<RequestOp> branch) {

@@ -51,7 +51,7 @@ public record KeyRequests(
 
     @Override
     public CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
-        return Transactions.isReadOnly(request)
+        return request.isReadOnly()
                 ? dispatcher
                         .admission()
                         .run(

@@ -20,16 +20,15 @@ class TransactionsTest {
 
     @Test
     void aPutInEitherBranchMakesAWrite() {
-        assertThat(Transactions.isReadOnly(txn(List.of(LINEARIZABLE), List.of(SERIALIZABLE))))
+        assertThat(txn(List.of(LINEARIZABLE), List.of(SERIALIZABLE)).isReadOnly())
                 .isTrue();
-        assertThat(Transactions.isReadOnly(txn(List.of(LINEARIZABLE), List.of(PUT))))
-                .isFalse();
+        assertThat(txn(List.of(LINEARIZABLE), List.of(PUT)).isReadOnly()).isFalse();
     }
 
     @Test
     void aNestedTransactionAlwaysMakesAWrite() {
         var nested = new RequestOp.Txn(txn(List.of(LINEARIZABLE), List.of()));
-        assertThat(Transactions.isReadOnly(txn(List.of(nested), List.of()))).isFalse();
+        assertThat(txn(List.of(nested), List.of()).isReadOnly()).isFalse();
     }
 
     @Test
@@ -43,8 +42,7 @@ class TransactionsTest {
     @Test
     void aTransactionWithoutOperationsIsSerializable() {
         var empty = txn(List.of(), List.of());
-        assertThat(Transactions.isReadOnly(empty) && Transactions.isSerializable(empty))
-                .isTrue();
+        assertThat(empty.isReadOnly() && Transactions.isSerializable(empty)).isTrue();
     }
 
     @Test

@@ -64,6 +64,18 @@ public interface CallTransport {
     /** Sends the only message, and ends the call successfully. */
     void respond(Bytes message);
 
+    /**
+     * Runs one of two tasks, now or later.
+     *
+     * @param length the length of the response
+     * @param respond calls {@link #respond}. If memory is short and the client has not taken an earlier such response,
+     *     it is dropped with the response that it holds
+     * @param repeat then runs instead, when the client has taken that response, or the call is canceled
+     */
+    default void respondOrRepeat(int length, Runnable respond, Runnable repeat) {
+        respond.run();
+    }
+
     /** Begins a message of this length. Its content follows with {@link #part}. */
     void begin(int length);
 

@@ -364,6 +364,19 @@ public final class ConnectionMemory {
             return inChannel > 0 && channels.used() > Math.max(channels.bytesMax() / 2, all.used() / 4 * 5);
         }
 
+        /** Returns whether output waits for the socket of a trusted connection. Event loop only. */
+        public boolean hasChannelBacklog() {
+            return inChannel > 0;
+        }
+
+        /**
+         * Returns whether a response of this length should be produced again later, rather than wait behind others of
+         * its connection. That saves nothing for a short one, because its call stays in memory.
+         */
+        public boolean shouldPostpone(long length) {
+            return length > 2 * CALL_BYTES && unreadBytes.get() + queuedBytes.get() > all.bytesMax() / 3;
+        }
+
         private void countUnread(long change, boolean read) {
             long before = unread;
             unread = before + change;

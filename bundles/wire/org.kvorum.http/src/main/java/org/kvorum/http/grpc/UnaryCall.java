@@ -104,6 +104,20 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     }
 
     @Override
+    public void sendOrRepeat(Bytes response, Runnable repeat) {
+        // A call that waits for its client must not hold a limit that other clients share.
+        var receipt = counted.receipt();
+        if (receipt != null) {
+            receipt.release();
+        }
+        call.respondOrRepeat(response.length(), () -> send(response), () -> {
+            // The token may have expired meanwhile.
+            caller = null;
+            repeat.run();
+        });
+    }
+
+    @Override
     public void send(LargeMessage message) {
         var response = charge(message, this);
         if (response == null) {

@@ -111,6 +111,11 @@ final class FrameWriter {
         return streamWindow + call.credit <= Integer.MAX_VALUE;
     }
 
+    /** Returns whether the window of a stream allows all its output. */
+    boolean fitsWindow(Http2Stream call) {
+        return call.pending() <= streamWindow + call.credit;
+    }
+
     /** Records a change of the output that waits in a stream. */
     void count(int pending, long kept) {
         pendingChange += pending;

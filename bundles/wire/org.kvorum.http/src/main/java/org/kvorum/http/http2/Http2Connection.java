@@ -41,6 +41,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private static final long UNREAD_BYTES_MAX = 8L << 20;
 
     final FrameWriter writer;
+    final PostponedCalls postponed = new PostponedCalls(this);
     private final FrameReader reader;
     private final Keepalive keepalive;
     private final Deadlines deadlines;
@@ -171,6 +172,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         streams.remove(call.id);
         deadlines.remove(call);
         writer.remove(call);
+        postponed.remove(call);
     }
 
     // ---- events of the channel ----

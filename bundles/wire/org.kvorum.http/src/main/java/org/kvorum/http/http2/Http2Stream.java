@@ -88,6 +88,9 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** Whether the stream is in a queue of the connection: ready, waiting or stalled. */
     boolean queued;
 
+    /** How often {@link PostponedCalls} has dropped the response. */
+    byte repetitions;
+
     /** When the client stops waiting, 0 for never. */
     long deadlineNanos;
 
@@ -172,6 +175,19 @@ final class Http2Stream implements CallTransport, WebExchange {
         boolean gzip = head.gzip() && head.acceptsGzip() && message.length() <= COMPRESSED_BYTES_MAX;
         submit(OutboundItem.respond(this, gzip ? Gzip.compress(message) : message, gzip));
         responded();
+    }
+
+    @Override
+    public void respondOrRepeat(int length, Runnable respond, Runnable repeat) {
+        if (!memory().shouldPostpone(length)) {
+            respond.run();
+        } else if (connection.writer.canWriteNow()) {
+            connection.postponed.respondOrRepeat(this, respond, repeat);
+        } else if (connection.executeWithoutFlush(() -> connection.postponed.respondOrRepeat(this, respond, repeat))) {
+            memory().queue(length);
+        } else {
+            respond.run();
+        }
     }
 
     @Override
@@ -336,6 +352,11 @@ final class Http2Stream implements CallTransport, WebExchange {
         clientDone = true;
         deliver();
         var unused = use(receivedBytes());
+    }
+
+    /** Returns whether the call is complete or canceled. */
+    boolean isOver() {
+        return over;
     }
 
     boolean isClientDone() {

@@ -26,6 +26,9 @@ final class FakeCall implements CallTransport {
     boolean inProcess;
     private String method = "";
 
+    /** The tasks that repeat a call. Every response that may be dropped is. */
+    final List<Runnable> repetitions = new ArrayList<>();
+
     /** Starts a call of the method. */
     CallEvents begin(String service, RpcMethod called) {
         var mounts = new Mounts(Metrics.none(), "");
@@ -43,6 +46,11 @@ final class FakeCall implements CallTransport {
     RpcContext context() {
         return (RpcContext)
                 begin("x.Test", new RpcMethod.Unary("Idle", MethodAccess.EVERYBODY, (context, request, reply) -> {}));
+    }
+
+    @Override
+    public void respondOrRepeat(int length, Runnable respond, Runnable repeat) {
+        repetitions.add(repeat);
     }
 
     @Override

@@ -345,7 +345,7 @@ final class Http2ConnectionTest {
 
     /**
      * A burst of messages waits for sockets that take little at once, as on a real network. Long messages of streams
-     * may fill two thirds of the pool. Responses of up to 64 KiB cannot wait, and also have the channels' memory.
+     * may fill two thirds of the pool. Short responses that cannot wait also have the channels' memory.
      */
     @ParameterizedTest
     @CsvSource({"5000, 170", "30000, 170", "60000, 170", "100000, 66", "200000, 66", "400000, 66", "1000000, 66"})

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.http2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.Frames;
+import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.CallTransport;
+import org.kvorum.http.call.ConnectionMemory;
+import org.kvorum.http.call.InboundMessage;
+import org.kvorum.http.call.ServerErrors;
+
+final class PostponedCallsTest {
+    private static final int WINDOW_BYTES = 1 << 30;
+
+    private final MemoryBudget.Pool pool = new MemoryBudget.Pool(4 << 20);
+    private final ConnectionMemory memory = new ConnectionMemory(pool, new ServerErrors(""), () -> 0);
+    private final List<Read> reads = new ArrayList<>();
+
+    /** The reads that wait for the leader. */
+    private final List<Read> pending = new ArrayList<>();
+
+    static IntStream seeds() {
+        return IntStream.range(0, 40);
+    }
+
+    /** The responses are several times the memory. Sockets or windows are slow, and some calls end early. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void answersEachReadOfABurstOnceAndDisconnectsNoClient(int seed) throws Exception {
+        var random = new Random(seed);
+        var clients = new ArrayList<Client>();
+        for (int i = 0; i < 30; i++) {
+            clients.add(client(random.nextBoolean()));
+        }
+        for (int stream = 1; stream < 60; stream += 2) {
+            for (var client : clients) {
+                var read = open(client, stream, random.nextInt(20) == 0 ? Map.of("grpc-timeout", "150m") : Map.of());
+                read.length = random.nextInt(64 * 1024);
+                read.linearizable = random.nextBoolean();
+                read.failsWhenRepeated = random.nextInt(10) == 0;
+                read.execute();
+                if (random.nextInt(20) == 0) {
+                    client.number(Frames.RST_STREAM, 1 + 2 * random.nextInt(stream / 2 + 1), 8);
+                }
+                if (random.nextInt(10) == 0) {
+                    step(clients.get(random.nextInt(clients.size())), random);
+                }
+            }
+        }
+        var left = clients.remove(0);
+        left.channel.finishAndReleaseAll();
+        for (int round = 0; round < 200; round++) {
+            clients.forEach(client -> step(client, random));
+        }
+
+        assertThat(clients).allMatch(client -> client.channel.isOpen());
+        assertThat(reads).hasSize(900).allMatch(read -> read.outcomes == 1 && (read.complete || read.canceled));
+        assertThat(reads.stream().mapToInt(read -> read.executions).sum()).isBetween(1_200, 3 * 900);
+        clients.forEach(client -> client.channel.finishAndReleaseAll());
+        assertThat(pool.used()).isZero();
+    }
+
+    @Test
+    void aReadWaitsNeitherForOtherClientsNorForAStream() throws Exception {
+        var unread = memory.account();
+        assertThat(unread.useForResponses(pool.bytesMax() / 2, false)).isTrue();
+        var client = client(true);
+        client.setting(Frames.SETTING_WINDOW_BYTES, 65_535);
+        client.socketBytes = Long.MAX_VALUE;
+        var watch = open(client, 1, Map.of());
+        watch.call.send(Bytes.EMPTY, Bytes.wrap(new byte[100_000]));
+
+        for (int stream = 3; stream < 20; stream += 2) {
+            var read = open(client, stream, Map.of());
+            read.length = 60_000;
+            read.execute();
+            assertThat(read.complete).isTrue();
+            assertThat(read.executions).isOne();
+        }
+        client.channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void aReadDoesNotWaitForTheWindowOfAnotherStream() throws Exception {
+        assertThat(memory.account().useForResponses(pool.bytesMax() / 2, false)).isTrue();
+        var client = client(false);
+        client.setting(Frames.SETTING_WINDOW_BYTES, 10_000);
+        var first = open(client, 1, Map.of());
+        var second = open(client, 3, Map.of());
+        first.length = 5_000;
+        second.length = 20_000;
+
+        second.execute();
+        first.execute();
+
+        assertThat(first.complete).isTrue();
+        client.channel.finishAndReleaseAll();
+    }
+
+    /** While the read waits for the leader, a newer one always takes its turn. */
+    @Test
+    void aReadIsRepeatedOnlyAFewTimes() throws Exception {
+        assertThat(memory.account().useForResponses(pool.bytesMax() / 2, false)).isTrue();
+        var client = client(true);
+        var old = open(client, 1, Map.of());
+        old.length = 5_000;
+        old.linearizable = true;
+        old.execute();
+
+        for (int stream = 3; stream < 40; stream += 2) {
+            client.socketBytes = 0;
+            var newer = open(client, stream, Map.of());
+            newer.length = 5_000;
+            newer.execute();
+            confirm();
+            client.socketBytes = Long.MAX_VALUE;
+            client.channel.flush();
+            client.channel.runPendingTasks();
+        }
+
+        assertThat(old.complete).isTrue();
+        assertThat(old.executions).isEqualTo(4);
+        client.channel.finishAndReleaseAll();
+    }
+
+    private void confirm() {
+        var confirmed = List.copyOf(pending);
+        pending.clear();
+        confirmed.forEach(Read::respond);
+    }
+
+    private Client client(boolean largeWindow) {
+        var client = new Client(
+                this::begin,
+                page -> {
+                    throw new AssertionError(page);
+                },
+                Client.LIMITS,
+                channel -> memory.account(channel));
+        memory.account(client.channel).trust();
+        client.setting(Frames.SETTING_WINDOW_BYTES, WINDOW_BYTES);
+        if (largeWindow) {
+            client.number(Frames.WINDOW_UPDATE, 0, WINDOW_BYTES);
+            client.socketBytes = 0;
+        }
+        return client;
+    }
+
+    private CallEvents begin(CallTransport call) {
+        var read = new Read(call);
+        reads.add(read);
+        return read;
+    }
+
+    private Read open(Client client, int stream, Map<String, String> headers) throws Exception {
+        int index = reads.size();
+        client.open(stream, headers);
+        assertThat(reads).as("the calls that were not refused").hasSize(index + 1);
+        return reads.get(index);
+    }
+
+    /** Lets the leader respond, and the client read a little. */
+    private void step(Client client, Random random) {
+        confirm();
+        assertThat(client.channel.isOpen()).isTrue();
+        int bytes = 1 + random.nextInt(60_000);
+        client.socketBytes = Math.max(client.socketBytes, client.socketBytes + bytes);
+        client.number(Frames.WINDOW_UPDATE, 0, bytes);
+        client.channel.flush();
+        client.pass(Duration.ofMillis(100));
+        client.channel.releaseOutbound();
+    }
+
+    private final class Read implements CallEvents {
+        final CallTransport call;
+        int length;
+        boolean linearizable;
+        boolean failsWhenRepeated;
+        int executions;
+        int outcomes;
+        boolean complete;
+        boolean canceled;
+
+        Read(CallTransport call) {
+            this.call = call;
+        }
+
+        void execute() {
+            if (canceled || (failsWhenRepeated && executions > 0)) {
+                outcomes++;
+                call.end(StatusCode.UNAVAILABLE, "");
+                return;
+            }
+            executions++;
+            if (linearizable) {
+                pending.add(this);
+            } else {
+                respond();
+            }
+        }
+
+        void respond() {
+            Runnable send = () -> {
+                outcomes++;
+                call.respond(Bytes.wrap(new byte[length]));
+            };
+            call.respondOrRepeat(length, send, this::execute);
+        }
+
+        @Override
+        public void onMessage(InboundMessage message) {}
+
+        @Override
+        public void onHalfClose() {}
+
+        @Override
+        public void onReady() {}
+
+        @Override
+        public void onCancel() {
+            canceled = true;
+        }
+
+        @Override
+        public void onComplete() {
+            complete = true;
+        }
+    }
+}
