@@ -68,9 +68,9 @@ public interface CallTransport {
      * Runs one of two tasks, now or later.
      *
      * @param length the length of the response
-     * @param respond calls {@link #respond}. If memory is short and the client has not taken an earlier such response,
-     *     it is dropped with the response that it holds
-     * @param repeat then runs instead, when the client has taken that response, or the call is canceled
+     * @param respond calls {@link #respond}. If memory is short and the client has not taken its earlier such
+     *     responses, it is dropped with the response that it holds
+     * @param repeat then runs instead, when the client has taken them, or the call is canceled
      */
     default void respondOrRepeat(int length, Runnable respond, Runnable repeat) {
         respond.run();

@@ -91,6 +91,9 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** How often {@link PostponedCalls} has dropped the response. */
     byte repetitions;
 
+    /** What {@link PostponedCalls} counts for the response. */
+    int repeatableBytes;
+
     /** When the client stops waiting, 0 for never. */
     long deadlineNanos;
 
@@ -182,8 +185,9 @@ final class Http2Stream implements CallTransport, WebExchange {
         if (!memory().shouldPostpone(length)) {
             respond.run();
         } else if (connection.writer.canWriteNow()) {
-            connection.postponed.respondOrRepeat(this, respond, repeat);
-        } else if (connection.executeWithoutFlush(() -> connection.postponed.respondOrRepeat(this, respond, repeat))) {
+            connection.postponed.respondOrRepeat(this, length, respond, repeat);
+        } else if (connection.executeWithoutFlush(
+                () -> connection.postponed.respondOrRepeat(this, length, respond, repeat))) {
             memory().queue(length);
         } else {
             respond.run();

@@ -100,13 +100,28 @@ final class PostponedCallsTest {
         client.setting(Frames.SETTING_WINDOW_BYTES, 10_000);
         var first = open(client, 1, Map.of());
         var second = open(client, 3, Map.of());
-        first.length = 5_000;
-        second.length = 20_000;
+        first.length = 9_000;
+        second.length = 60_000;
 
         second.execute();
         first.execute();
 
         assertThat(first.complete).isTrue();
+        client.channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void shortResponsesOverlap() throws Exception {
+        assertThat(memory.account().useForResponses(pool.bytesMax() / 2, false)).isTrue();
+        var client = client(true);
+
+        for (int stream = 1; stream < 60; stream += 2) {
+            var read = open(client, stream, Map.of());
+            read.length = 3_000;
+            read.execute();
+        }
+
+        assertThat(reads).filteredOn(read -> read.outcomes == 1).hasSize(64 * 1024 / 3_000);
         client.channel.finishAndReleaseAll();
     }
 
@@ -116,14 +131,14 @@ final class PostponedCallsTest {
         assertThat(memory.account().useForResponses(pool.bytesMax() / 2, false)).isTrue();
         var client = client(true);
         var old = open(client, 1, Map.of());
-        old.length = 5_000;
+        old.length = 50_000;
         old.linearizable = true;
         old.execute();
 
         for (int stream = 3; stream < 40; stream += 2) {
             client.socketBytes = 0;
             var newer = open(client, stream, Map.of());
-            newer.length = 5_000;
+            newer.length = 50_000;
             newer.execute();
             confirm();
             client.socketBytes = Long.MAX_VALUE;
