@@ -9,6 +9,7 @@ import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.start.MemberData;
@@ -64,7 +65,7 @@ final class StorageAssembly {
                 data.files(),
                 raft.logWriter,
                 loops,
-                new SnapshotContext(state.membership(), data.files(), snapshotSender, raft.consensus),
+                new SnapshotContext(state.membership(), data.files(), snapshotSender, raft.consensus, raft.peers),
                 runtime::fail);
         var budget = runtime.environment().memory();
         var engineSwitch = new EngineSwitch(
@@ -105,7 +106,7 @@ final class StorageAssembly {
     }
 
     private record SnapshotContext(
-            Membership membership, StateFiles files, SnapshotSender sender, ConsensusLoop consensus)
+            Membership membership, StateFiles files, SnapshotSender sender, ConsensusLoop consensus, Peers peers)
             implements Snapshots.Context {
         @Override
         public ConfState confState() {
@@ -128,7 +129,8 @@ final class StorageAssembly {
 
         @Override
         public void taken(Snapshot snapshot, long compactIndex) {
-            consensus.snapshotTaken(snapshot, compactIndex, sender::keptFrom);
+            consensus.snapshotTaken(snapshot, compactIndex, sender::keptFrom, id -> peers.activeSinceNanos(id)
+                    .isPresent());
         }
     }
 }

@@ -344,9 +344,10 @@ public final class ConsensusLoop {
      *
      * @param neededAfter returns the index after which the receiver of a snapshot needs the entries, or
      *     {@link Long#MAX_VALUE}
+     * @param connected returns whether the transport reaches a member
      */
-    public void snapshotTaken(Snapshot snapshot, long compactIndex, LongSupplier neededAfter) {
-        loop.execute(() -> retention.snapshotTaken(snapshot, compactIndex, neededAfter));
+    public void snapshotTaken(Snapshot snapshot, long compactIndex, LongSupplier neededAfter, LongPredicate connected) {
+        loop.execute(() -> retention.snapshotTaken(snapshot, compactIndex, neededAfter, connected));
     }
 
     private void tick() {

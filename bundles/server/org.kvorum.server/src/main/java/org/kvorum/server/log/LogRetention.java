@@ -3,6 +3,7 @@ package org.kvorum.server.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.bytes.Bytes;
@@ -84,13 +85,13 @@ final class LogRetention {
     }
 
     /** Records a snapshot, and removes entries up to the compact index, except those that slow followers need. */
-    void snapshotTaken(Snapshot snapshot, long compactIndex, LongSupplier neededAfter) {
+    void snapshotTaken(Snapshot snapshot, long compactIndex, LongSupplier neededAfter, LongPredicate connected) {
         this.neededAfter = neededAfter;
         recordSnapshot(snapshot.index(), snapshot.confState(), snapshot.data());
         long covered = log.snapshot().index();
         dueIndex = Math.min(compactIndex, covered);
         long unneeded = Math.min(dueIndex, neededAfter.getAsLong());
-        log.compact(sparingFollowers(canSpare(unneeded) ? unneeded : covered));
+        log.compact(sparingFollowers(canSpare(unneeded) ? unneeded : covered, connected));
     }
 
     /**
@@ -127,13 +128,17 @@ final class LogRetention {
     /**
      * Lowers the compact index, within a limit, to keep entries that a follower is receiving but has not acknowledged.
      * Without them, a follower that is only slightly behind would need a snapshot, which costs all members much more.
+     * As in etcd, nothing more is kept for a follower that is down.
      */
-    private long sparingFollowers(long compactIndex) {
+    private long sparingFollowers(long compactIndex, LongPredicate connected) {
         long spared = compactIndex;
-        for (var peer : raft.status().peers().values()) {
+        var status = raft.status();
+        for (var member : status.peers().entrySet()) {
+            var peer = member.getValue();
+            boolean up = member.getKey() == status.id() || connected.test(member.getKey());
             // A follower that was silent since the last quorum check may still be receiving entries.
             boolean takes = peer.mode() == PeerStatus.Mode.REPLICATE || peer.recentlyActive();
-            if (takes && peer.match() != 0 && canSpare(peer.match())) {
+            if (up && takes && peer.match() != 0 && canSpare(peer.match())) {
                 spared = Math.min(spared, peer.match());
             }
         }

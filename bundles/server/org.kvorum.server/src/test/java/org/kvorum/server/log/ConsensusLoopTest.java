@@ -63,7 +63,10 @@ final class ConsensusLoopTest implements ConsensusOutput {
         loop.applied(committed);
         // Raft learns the applied index with its next input, and the snapshot is recorded before that.
         loop.snapshotTaken(
-                new Snapshot(committed, loop.view().term(), ConfState.EMPTY, Bytes.EMPTY), 0, () -> Long.MAX_VALUE);
+                new Snapshot(committed, loop.view().term(), ConfState.EMPTY, Bytes.EMPTY),
+                0,
+                () -> Long.MAX_VALUE,
+                id -> true);
         assertThat(loop.entries(1, MANY).join()).hasSize(MANY);
         assertThat(loop.status()).isCompleted();
 

@@ -96,7 +96,7 @@ final class LogRetentionTest {
         var log = logOf(10, 0);
         var raft = leaderWithFollowerAt(4, log);
         var retention = new LogRetention(raft, log);
-        retention.snapshotTaken(new Snapshot(9, 1, VOTERS, Bytes.EMPTY), 8, () -> Long.MAX_VALUE);
+        retention.snapshotTaken(new Snapshot(9, 1, VOTERS, Bytes.EMPTY), 8, () -> Long.MAX_VALUE, id -> true);
         retention.tick();
         assertThat(log.firstIndex()).isEqualTo(5);
         raft.step(new Message.AppendAccepted(1, 2, 2, 8));
@@ -112,8 +112,23 @@ final class LogRetentionTest {
         for (int tick = 0; tick < 10; tick++) {
             raft.tick();
         }
-        new LogRetention(raft, log).snapshotTaken(new Snapshot(9, 1, VOTERS, Bytes.EMPTY), 8, () -> Long.MAX_VALUE);
+        new LogRetention(raft, log)
+                .snapshotTaken(new Snapshot(9, 1, VOTERS, Bytes.EMPTY), 8, () -> Long.MAX_VALUE, id -> true);
         assertThat(log.firstIndex()).isEqualTo(9);
+    }
+
+    /** The follower has responded since the last quorum check, and a send has failed or not yet. */
+    @ParameterizedTest
+    @CsvSource({"true, true, 5", "true, false, 5", "false, true, 9", "false, false, 9"})
+    void compactionWaitsOnlyForAConnectedFollower(boolean connected, boolean sendFailed, long firstIndex) {
+        var log = logOf(10, 0);
+        var raft = leaderWithFollowerAt(4, log);
+        if (sendFailed) {
+            raft.reportUnreachable(2);
+        }
+        new LogRetention(raft, log)
+                .snapshotTaken(new Snapshot(9, 1, VOTERS, Bytes.EMPTY), 8, () -> Long.MAX_VALUE, id -> connected);
+        assertThat(log.firstIndex()).isEqualTo(firstIndex);
     }
 
     @Test
@@ -121,7 +136,7 @@ final class LogRetentionTest {
         var log = logOf(10, 0);
         var retention = new LogRetention(leaderWithFollowerAt(10, log), log);
         var neededAfter = new AtomicLong(4);
-        retention.snapshotTaken(new Snapshot(9, 1, VOTERS, Bytes.EMPTY), 8, neededAfter::get);
+        retention.snapshotTaken(new Snapshot(9, 1, VOTERS, Bytes.EMPTY), 8, neededAfter::get, id -> true);
         retention.tick();
         assertThat(log.firstIndex()).isEqualTo(5);
         neededAfter.set(Long.MAX_VALUE);
