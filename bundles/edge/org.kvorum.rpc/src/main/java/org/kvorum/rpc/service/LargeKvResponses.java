@@ -10,11 +10,14 @@ import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.wire.WireWriter;
 
 /**
- * Encodes the responses of the KV service with pairs that are still in the store. {@link KvResponses} encodes all
- * others.
+ * Encodes the responses of the KV service with pairs that are still in the store, and those of transactions whose short
+ * results add up. {@link KvResponses} encodes all others.
  */
 final class LargeKvResponses {
     private static final int FIELDS = 64;
+
+    /** More than one pair of the largest default size, which a put also returns in one piece. */
+    private static final long WHOLE_BYTES_MAX = 2 << 20;
 
     private final Headers headers;
 
@@ -28,13 +31,13 @@ final class LargeKvResponses {
         return isStored(rows) ? rows(new PairsMessage().fields(headers.begin(rows.revision(), 0)), rows) : null;
     }
 
-    /** Returns the response, {@code null} if everything in it is in memory. */
+    /** Returns the response, {@code null} if everything in it is in memory, and it is short. */
     @Nullable
     LargeMessage of(WriteResult result) {
         if (result instanceof WriteResult.Deleted deleted && isStored(deleted)) {
             return deleted(new PairsMessage().fields(headers.begin(deleted.revision(), 0)), deleted);
         }
-        if (result instanceof WriteResult.Txn txn && isStored(txn)) {
+        if (result instanceof WriteResult.Txn txn && (isStored(txn) || pairBytes(txn) > WHOLE_BYTES_MAX)) {
             return txn(new PairsMessage().fields(headers.begin(txn.revision(), 0)), txn);
         }
         return null;
@@ -48,6 +51,26 @@ final class LargeKvResponses {
             return deleted.prevKvs() instanceof StoredPairs;
         }
         return result instanceof WriteResult.Txn txn && txn.responses().stream().anyMatch(LargeKvResponses::isStored);
+    }
+
+    /** Returns the size of the pairs of a result that is all in memory. */
+    private static long pairBytes(TxnOpResult result) {
+        if (result instanceof WriteResult.Put put) {
+            var previous = put.prevKv();
+            return previous == null ? 0 : previous.length();
+        }
+        long bytes = 0;
+        if (result instanceof WriteResult.Txn txn) {
+            for (var response : txn.responses()) {
+                bytes += pairBytes(response);
+            }
+        } else {
+            for (var pair :
+                    result instanceof RangeResult.Rows rows ? rows.kvs() : ((WriteResult.Deleted) result).prevKvs()) {
+                bytes += pair.length();
+            }
+        }
+        return bytes;
     }
 
     private static PairsMessage rows(PairsMessage out, RangeResult.Rows rows) {

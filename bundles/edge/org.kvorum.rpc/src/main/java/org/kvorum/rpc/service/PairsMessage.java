@@ -73,7 +73,10 @@ final class PairsMessage implements LargeMessage {
     /** Appends a repeated field. */
     PairsMessage pairs(int field, List<Bytes> pairs) {
         if (!(pairs instanceof StoredPairs stored)) {
-            var out = new WireWriter(TAG_AND_LENGTH);
+            // An array that grows would keep more than heldBytes() counts.
+            var out = new WireWriter(pairs.stream()
+                    .mapToInt(pair -> TAG_AND_LENGTH + pair.length())
+                    .sum());
             pairs.forEach(pair -> out.bytesPresent(field, pair));
             return fields(out);
         }

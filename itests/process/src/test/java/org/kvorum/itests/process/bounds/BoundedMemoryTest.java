@@ -28,6 +28,7 @@ final class BoundedMemoryTest {
             "bbolt/tiny-then-large/grpc/(RangeStream|Txn.*put.ignore_value.repeated)/many",
             "bbolt/tiny-then-large/(gateway/Range|proxy/Range|task/transfer)/slow",
             "bbolt/tiny-then-large/console/(keys|search)/fast",
+            "bbolt/leases/gateway/Txn.success.request_range.max_mod_revision.repeated/many",
             "xodus/medium/grpc/Watch.prev_kv.new-deletion/fast",
             "rocksdb/hot-key/grpc/Watch.prev_kv.past-writes/slow");
 

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.TxnOpResult;
+import org.kvorum.api.kv.WriteResult;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.fake.FakeMember;
+
+final class LargeKvResponsesTest {
+    private final Headers headers = new Headers(new FakeMember());
+    private final Random random = new Random(1);
+
+    @Test
+    void aTransactionWhoseShortResultsAddUpIsSentInParts() {
+        int large = 0;
+        for (int i = 0; i < 40; i++) {
+            var txn = txn(random.nextInt(128), true);
+            var whole = new KvResponses(headers).txn(txn.revision(), txn);
+
+            var message = new LargeKvResponses(headers).of(txn);
+
+            if (message == null) {
+                assertThat(whole.length()).isLessThan(2_200_000);
+            } else {
+                large++;
+                assertThat(message.partBytesMax()).isLessThan(100_000);
+                assertThat(message.heldBytes()).isEqualTo(whole.length());
+                assertThat(message.gather().equals(whole)).isTrue();
+            }
+        }
+        assertThat(large).isBetween(5, 35);
+    }
+
+    private WriteResult.Txn txn(int operations, boolean nests) {
+        var results = new ArrayList<TxnOpResult>();
+        for (int i = 0; i < operations; i++) {
+            var pair = Bytes.wrap(new byte[random.nextInt(16_000)]);
+            List<Bytes> pairs = Collections.nCopies(random.nextInt(5), pair);
+            results.add(
+                    switch (random.nextInt(nests ? 4 : 3)) {
+                        case 0 -> new RangeResult.Rows(7, pairs, false, pairs.size());
+                        case 1 -> new WriteResult.Deleted(7, pairs.size(), pairs);
+                        case 2 -> new WriteResult.Put(7, pairs.isEmpty() ? null : pair);
+                        default -> txn(random.nextInt(20), false);
+                    });
+        }
+        return new WriteResult.Txn(7, random.nextBoolean(), results);
+    }
+}
