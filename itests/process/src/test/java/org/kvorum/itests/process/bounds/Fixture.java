@@ -81,15 +81,16 @@ final class Fixture implements AutoCloseable {
         variables = Map.of("KVORUM_JAVA_OPTS", javaOptions);
     }
 
-    /** Starts the member with {@link StepsAgent} from now on. */
-    void countSteps() throws IOException {
+    /** Starts the member with {@link StepsAgent} from now on, and with a heap of this size. */
+    void countSteps(int heapMiB) throws IOException {
         countsSteps = true;
         variables = Map.of(
                 "KVORUM_ARCHIVE",
                 "no",
                 "KVORUM_JAVA_OPTS",
                 // By default, the first pass of Xodus' cleaner comes after ten seconds, during some case.
-                JAVA_OPTIONS + " -Dexodus.gc.startIn=0 " + StepsAgent.option(StepsAgent.class, directory, ports[3]));
+                JAVA_OPTIONS + " -Xmx" + heapMiB + "m -Dexodus.gc.startIn=0 "
+                        + StepsAgent.option(StepsAgent.class, directory, ports[3]));
     }
 
     /** Starts the member with {@link HeapAgent} from now on, and keeps it after a case that has changed something. */

@@ -50,7 +50,8 @@ final class LinearWorkTest {
                 new Data(group.shape(), count, LARGE_BYTES),
                 "--max-request-bytes=" + (LARGE_BYTES + 8000),
                 "--scrub-interval=0");
-        fixture.countSteps();
+        // Other engines charge more for each key, so 128 MiB cannot hold three revisions of 60,000 keys.
+        fixture.countSteps(group.shape() == Shape.TINY && !group.engine().equals("bbolt") ? 160 : 128);
         return fixture;
     }
 
