@@ -174,7 +174,7 @@ final class MvccStore implements KvStore {
                 return new RangeResult.Compacted(now.compactRevision());
             }
             try {
-                return reads.read(now, at, false, request);
+                return reads.read(now, at, false, false, request);
             } catch (RecordGoneException gone) {
                 requireCompacted(at, gone);
             }
@@ -234,7 +234,7 @@ final class MvccStore implements KvStore {
 
     @Override
     public WriteResult deleteRange(DeleteRangeRequest request, boolean wantReads) {
-        var result = writer.delete(request.range(), wantReads && request.prevKv());
+        var result = writer.delete(request.range(), wantReads && request.prevKv(), false);
         writer.close();
         return result;
     }

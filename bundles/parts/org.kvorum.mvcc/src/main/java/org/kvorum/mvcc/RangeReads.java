@@ -53,9 +53,10 @@ final class RangeReads {
      * @param snapshot the index; its revision goes into the header of the response
      * @param at the revision to read at
      * @param open whether later operations of a transaction can still add changes to that revision
+     * @param lazy see {@link Records#pairs}
      * @throws RecordGoneException if a compaction deleted a record meanwhile
      */
-    RangeResult.Rows read(PublishedState snapshot, long at, boolean open, RangeRequest request) {
+    RangeResult.Rows read(PublishedState snapshot, long at, boolean open, boolean lazy, RangeRequest request) {
         var range = request.range();
         if (request.countOnly()) {
             return new RangeResult.Rows(snapshot.revision(), List.of(), false, count(snapshot, at, range));
@@ -63,7 +64,7 @@ final class RangeReads {
         // Later operations of the transaction may replace a pair. A compaction at the open revision then deletes it.
         long kept = open ? at - 1 : at;
         if (range.isSingle() && !filters(request)) {
-            return readSingle(snapshot, at, kept, request);
+            return readSingle(snapshot, at, kept, lazy, request);
         }
         long limit = Math.max(0, request.limit());
         long cut = limit > 0 && limit < Integer.MAX_VALUE - 1 && inIndexOrder(request) && !filters(request)
@@ -80,7 +81,7 @@ final class RangeReads {
         }
         boolean more = limit > 0 && entries.size() > limit;
         var shown = new RowsAt(first(more ? (int) limit : entries.size(), entries, kept, request), kept);
-        var kvs = request.keysOnly() ? records.pairsWithoutValue(shown, kept) : records.pairs(shown, kept);
+        var kvs = request.keysOnly() ? records.pairsWithoutValue(shown, kept, lazy) : records.pairs(shown, kept, lazy);
         return new RangeResult.Rows(snapshot.revision(), kvs, more, count);
     }
 
@@ -130,13 +131,14 @@ final class RangeReads {
                 : snapshot.root().walk(range.key(), to, false, entry -> entry.at(at) == null || visitor.visit(entry));
     }
 
-    private RangeResult.Rows readSingle(PublishedState snapshot, long at, long kept, RangeRequest request) {
+    private RangeResult.Rows readSingle(
+            PublishedState snapshot, long at, long kept, boolean lazy, RangeRequest request) {
         var entry = single(snapshot, at, request.key());
         if (entry == null) {
             return new RangeResult.Rows(snapshot.revision(), List.of(), false, 0);
         }
-        var kvs = records.isLarge(entry.valueBytes()) && !request.keysOnly()
-                ? records.pairs(List.of(entry), kept)
+        var kvs = (lazy || records.isLarge(entry.valueBytes())) && !request.keysOnly()
+                ? records.pairs(List.of(entry), kept, lazy)
                 : List.of(encoded(entry, request));
         return new RangeResult.Rows(snapshot.revision(), kvs, false, 1);
     }
@@ -248,7 +250,7 @@ final class RangeReads {
         int width = head + 1;
         var heads = new byte[Math.multiplyExact(rows.size(), width)];
         int at = 0;
-        for (var pair : records.pairs(rows, kept)) {
+        for (var pair : records.pairs(rows, kept, false)) {
             var value = RecordCodec.value(pair);
             value.slice(0, Math.min(head, value.length())).copyTo(heads, at);
             heads[at + head] = (byte) Math.min(width, value.length());

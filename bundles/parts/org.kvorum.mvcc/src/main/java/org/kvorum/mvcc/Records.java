@@ -135,9 +135,10 @@ final class Records {
      * Returns the encoded pairs of the rows, in their order; {@link RowPairs} if they are large.
      *
      * @param kept compactions up to this revision keep all of them
+     * @param lazy whether short pairs stay in the store too
      * @throws RecordGoneException if one is missing
      */
-    List<Bytes> pairs(List<KeyState> rows, long kept) {
+    List<Bytes> pairs(List<KeyState> rows, long kept, boolean lazy) {
         var lengths = new int[rows.size()];
         long bytes = 0;
         for (int i = 0; i < lengths.length; i++) {
@@ -145,7 +146,7 @@ final class Records {
             bytes += lengths[i];
         }
         PairReader reader = this::read;
-        if (isLarge(bytes)) {
+        if (isLarge(bytes) || (lazy && bytes > 0)) {
             return later(rows, lengths, kept, reader);
         }
         if (FEW < rows.size()) {
@@ -158,7 +159,7 @@ final class Records {
     }
 
     /** Returns the encoded pairs of the rows without their values; {@link RowPairs} if they are large. */
-    List<Bytes> pairsWithoutValue(List<KeyState> rows, long kept) {
+    List<Bytes> pairsWithoutValue(List<KeyState> rows, long kept, boolean lazy) {
         var lengths = new int[rows.size()];
         long bytes = 0;
         for (int i = 0; i < lengths.length; i++) {
@@ -166,7 +167,7 @@ final class Records {
             lengths[i] = row.isLeased() ? readWithoutValue(row).length() : RecordCodec.keyBytes(row);
             bytes += lengths[i];
         }
-        return isLarge(bytes)
+        return isLarge(bytes) || (lazy && bytes > 0)
                 ? later(rows, lengths, kept, this::readWithoutValues)
                 : rows.stream().map(this::readWithoutValue).toList();
     }

@@ -138,14 +138,14 @@ final class RevisionWriter {
         return new WriteResult.Put(main, request.prevKv() ? before : null);
     }
 
-    WriteResult.Deleted delete(KeyRange range, boolean prevKv) {
+    WriteResult.Deleted delete(KeyRange range, boolean prevKv, boolean lazy) {
         var doomed = new ArrayList<KeyEntry>();
         var now = new PublishedState(tree.root(), revisionSoFar(), 0);
         RangeReads.walkEntries(now, now.revision(), range, doomed::add);
         if (prevKv) {
             ranged();
         }
-        var before = prevKv ? records.pairs(new RowsAt(doomed, now.revision()), revision) : List.<Bytes>of();
+        var before = prevKv ? records.pairs(new RowsAt(doomed, now.revision()), revision, lazy) : List.<Bytes>of();
         count(before);
         deleted();
         doomed.forEach(this::delete);

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore.LeaseBook;
@@ -45,6 +46,9 @@ final class TxnRun {
     private long responseBytesLeft;
 
     private boolean responseTooLarge;
+
+    /** The size of the results that are in memory. */
+    private long shortBytes;
 
     /** The number of reads that the writer does not count: conditions, and reads of a transaction without writes. */
     private int readOperations;
@@ -226,10 +230,22 @@ final class TxnRun {
     }
 
     private void count(List<Bytes> pairs) {
+        long bytes = Records.heapBytes(pairs);
         if (pairs instanceof StoredPairs later) {
             stored.add(later);
+            long length =
+                    IntStream.range(0, later.size()).mapToLong(later::length).sum();
+            // A short result counts in full even in the store. That limits their number.
+            bytes = records.isLarge(length) ? bytes : length;
+        } else {
+            shortBytes += bytes;
         }
-        responseBytesLeft -= Records.heapBytes(pairs);
+        responseBytesLeft -= bytes;
+    }
+
+    /** Returns whether further results stay in the store, because the short ones add up to a large one. */
+    private boolean isLazy() {
+        return records.isLarge(shortBytes);
     }
 
     private void ranged() {
@@ -247,7 +263,7 @@ final class TxnRun {
                 ? before
                 : new PublishedState(writer.root(), writer.revisionSoFar(), before.compactRevision());
         long at = request.revision() <= 0 ? now.revision() : request.revision();
-        var rows = reads.read(now, at, at > before.revision(), request);
+        var rows = reads.read(now, at, at > before.revision(), isLazy(), request);
         if (writer != null) {
             writer.count(rows.kvs());
         }
@@ -270,8 +286,8 @@ final class TxnRun {
             responseBytesLeft -= previous.length();
             return result;
         } else if (op instanceof RequestOp.DeleteRange delete) {
-            var result =
-                    writer.delete(delete.request().range(), delete.request().prevKv() && wantReads && !dropsPairs());
+            var result = writer.delete(
+                    delete.request().range(), delete.request().prevKv() && wantReads && !dropsPairs(), isLazy());
             count(result.prevKvs());
             return result;
         }

@@ -253,6 +253,32 @@ final class MvccStoreTest {
     }
 
     @Test
+    void theShortResultsOfATransactionDoNotAddUpInMemory() {
+        var value = "v".repeat(60_000);
+        var ops = new ArrayList<RequestOp>();
+        for (int i = 0; i < 30; i++) {
+            bench.put("k" + i, value);
+            ops.add(Bench.op(Bench.rangeOf("k" + i, "")));
+            ops.add(Bench.op(Bench.rangeOf("k" + i, "k" + i + "\0")));
+            ops.add(new RequestOp.DeleteRange(new DeleteRangeRequest(bytes("k" + i), Bytes.EMPTY, true)));
+        }
+
+        var result = (WriteResult.Txn) bench.txn(List.of(), ops, List.of());
+
+        long heapBytes = 0;
+        for (var response : result.responses()) {
+            var pairs =
+                    response instanceof RangeResult.Rows rows ? rows.kvs() : ((WriteResult.Deleted) response).prevKvs();
+            heapBytes += Records.heapBytes(pairs);
+            assertThat(pairs)
+                    .singleElement()
+                    .matches(pair -> decoded(pair).value().equals(bytes(value)));
+        }
+        assertThat(result.responses()).hasSize(90);
+        assertThat(heapBytes).isLessThan(2 * 64 * 1024);
+    }
+
+    @Test
     void refusesTheAnswerOfATransactionThatReadsTheSamePairsTooOften() {
         bench.put("k", "v".repeat(60_000));
         var ops = new ArrayList<RequestOp>(Collections.nCopies(100_000, Bench.op(Bench.rangeOf("k", ""))));
