@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.local;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.client.ErrorCode;
@@ -32,8 +31,7 @@ final class Results {
      * @throws KvorumException if they need more memory than the limit
      */
     static <T> T limited(T result, long bytesMax) {
-        var stored = new ArrayList<StoredPairs>(0);
-        findStored(result, stored);
+        var stored = StoredPairs.in(result);
         long bytes = 0;
         for (var pairs : stored) {
             for (int i = 0; i < pairs.size(); i++) {
@@ -48,16 +46,6 @@ final class Results {
                             + "; writes of the request, if any, were applied: read fewer keys at a time");
         }
         return result;
-    }
-
-    private static void findStored(Object result, List<StoredPairs> found) {
-        if (result instanceof RangeResult.Rows rows && rows.kvs() instanceof StoredPairs pairs) {
-            found.add(pairs);
-        } else if (result instanceof WriteResult.Deleted deleted && deleted.prevKvs() instanceof StoredPairs pairs) {
-            found.add(pairs);
-        } else if (result instanceof WriteResult.Txn txn) {
-            txn.responses().forEach(response -> findStored(response, found));
-        }
     }
 
     static GetResult get(RangeResult result) {

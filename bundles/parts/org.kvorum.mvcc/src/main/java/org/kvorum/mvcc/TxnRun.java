@@ -98,7 +98,13 @@ final class TxnRun {
         if (refused != null) {
             return new WriteResult.Refused(refused);
         }
-        var result = execute(txn);
+        WriteResult result;
+        try {
+            result = execute(txn);
+        } catch (RuntimeException e) {
+            stored.forEach(StoredPairs::release);
+            throw e;
+        }
         series.ended(readOperations);
         if (responseTooLarge) {
             stored.forEach(StoredPairs::release);

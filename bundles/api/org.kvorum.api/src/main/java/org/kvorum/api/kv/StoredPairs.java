@@ -2,6 +2,7 @@
 package org.kvorum.api.kv;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
@@ -17,6 +18,21 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface StoredPairs extends List<Bytes> {
     /** The approximate memory of the list for each of its pairs. */
     int ROW_BYTES = 12;
+
+    /** Returns those in a {@link RangeResult} or a {@link WriteResult}; none for any other object. */
+    static List<StoredPairs> in(Object result) {
+        if (result instanceof RangeResult.Rows rows && rows.kvs() instanceof StoredPairs pairs) {
+            return List.of(pairs);
+        }
+        if (result instanceof WriteResult.Deleted deleted && deleted.prevKvs() instanceof StoredPairs pairs) {
+            return List.of(pairs);
+        }
+        var found = new ArrayList<StoredPairs>(0);
+        if (result instanceof WriteResult.Txn txn) {
+            txn.responses().forEach(response -> found.addAll(in(response)));
+        }
+        return found;
+    }
 
     /** Returns the length of the pair at the index without reading it. */
     int length(int index);

@@ -19,6 +19,7 @@ import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RequestException;
@@ -367,12 +368,12 @@ public final class Applier {
         bytes = 0;
         for (var response : answers) {
             var waiting = proposals.take(response.requestId());
-            if (waiting == null) {
-                continue;
-            }
             if (response.outcome() instanceof CommandExecutor.Outcome.Done done) {
-                waiting.complete(done.result());
-            } else {
+                boolean taken = waiting != null && waiting.complete(done.result());
+                if (!taken && done.result() instanceof ApplyResult.Kv kv) {
+                    StoredPairs.in(kv.result()).forEach(StoredPairs::release);
+                }
+            } else if (waiting != null) {
                 waiting.completeExceptionally(
                         new RequestException(((CommandExecutor.Outcome.Refused) response.outcome()).error()));
             }

@@ -18,7 +18,8 @@ public record QuotaGuard(Quota quota, Runnable overflow, CommandExecutor next) i
             return next.execute(request, index, wanted);
         }
         overflow.run();
-        var outcome = next.execute(request, index, wanted);
+        // The result is dropped, so it must hold no pairs in the store.
+        var outcome = next.execute(request, index, false);
         return outcome instanceof Outcome.Done ? new Outcome.Refused(ErrorCode.NO_SPACE) : outcome;
     }
 }

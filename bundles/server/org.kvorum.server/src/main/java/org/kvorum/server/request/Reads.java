@@ -9,6 +9,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
@@ -96,14 +97,21 @@ public record Reads(
         if (!auth.isEnabled() || caller.kind() == Caller.Kind.PROCESS) {
             var result = read.get();
             // The result may be from a state in which authentication is enabled.
-            require(auth.isEnabled() ? permissions.check(request.touches(), caller) : null);
-            return result;
+            return unless(auth.isEnabled() ? permissions.check(request.touches(), caller) : null, result);
         }
         long revision = auth.revision();
         // The admission may be long ago. Identify the user again, as etcd does after the wait for the leader.
         require(permissions.check(request.touches(), permissions.renewed(caller)));
         var result = read.get();
-        require(auth.revision() == revision ? null : ErrorCode.AUTH_OLD_REVISION);
+        return unless(auth.revision() == revision ? null : ErrorCode.AUTH_OLD_REVISION, result);
+    }
+
+    /** Returns the result, or releases it and throws the refusal. */
+    private static <T> T unless(@Nullable ErrorCode refusal, T result) {
+        if (refusal != null) {
+            StoredPairs.in(result).forEach(StoredPairs::release);
+            throw new RequestException(refusal);
+        }
         return result;
     }
 
