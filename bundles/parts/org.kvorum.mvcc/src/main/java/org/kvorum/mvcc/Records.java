@@ -28,6 +28,9 @@ final class Records {
      */
     private static final int FEW = 16;
 
+    /** The objects of a result in the store take about half of this. */
+    private static final int LAZY_BYTES_MIN = 1024;
+
     private final Backend backend;
     private final LongSupplier compactRevision;
     private final OpenReads openReads;
@@ -59,6 +62,10 @@ final class Records {
     /** Returns whether pairs of this total size are read only when the response is sent. */
     boolean isLarge(long bytes) {
         return bytes > pairsBytesMax;
+    }
+
+    private boolean staysInStore(long bytes, boolean lazy) {
+        return isLarge(bytes) || (lazy && bytes >= LAZY_BYTES_MIN);
     }
 
     /** Estimates the memory of a result of {@link #pairs}; reads nothing. */
@@ -135,7 +142,7 @@ final class Records {
      * Returns the encoded pairs of the rows, in their order; {@link RowPairs} if they are large.
      *
      * @param kept compactions up to this revision keep all of them
-     * @param lazy whether short pairs stay in the store too
+     * @param lazy whether short pairs stay in the store too, unless that would need as much memory
      * @throws RecordGoneException if one is missing
      */
     List<Bytes> pairs(List<KeyState> rows, long kept, boolean lazy) {
@@ -146,7 +153,7 @@ final class Records {
             bytes += lengths[i];
         }
         PairReader reader = this::read;
-        if (isLarge(bytes) || (lazy && bytes > 0)) {
+        if (staysInStore(bytes, lazy)) {
             return later(rows, lengths, kept, reader);
         }
         if (FEW < rows.size()) {
@@ -167,7 +174,7 @@ final class Records {
             lengths[i] = row.isLeased() ? readWithoutValue(row).length() : RecordCodec.keyBytes(row);
             bytes += lengths[i];
         }
-        return isLarge(bytes) || (lazy && bytes > 0)
+        return staysInStore(bytes, lazy)
                 ? later(rows, lengths, kept, this::readWithoutValues)
                 : rows.stream().map(this::readWithoutValue).toList();
     }

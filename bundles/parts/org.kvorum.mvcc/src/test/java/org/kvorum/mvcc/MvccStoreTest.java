@@ -22,6 +22,7 @@ import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvListener;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.DeleteRangeRequest;
@@ -275,7 +276,17 @@ final class MvccStoreTest {
                     .matches(pair -> decoded(pair).value().equals(bytes(value)));
         }
         assertThat(result.responses()).hasSize(90);
+        assertThat(StoredPairs.in(result)).hasSize(88);
         assertThat(heapBytes).isLessThan(2 * 64 * 1024);
+    }
+
+    @Test
+    void tinyResultsOfATransactionHoldNothingInTheStore() {
+        bench.put("k", "v");
+        List<RequestOp> ops = Collections.nCopies(20_000, Bench.op(Bench.rangeOf("k", "")));
+
+        assertThat(StoredPairs.in(bench.store.readTxn(Bench.txnOf(List.of(), ops, List.of()))))
+                .isEmpty();
     }
 
     @Test

@@ -19,6 +19,8 @@ final class LargeKvResponses {
     /** More than one pair of the largest default size, which a put also returns in one piece. */
     private static final long WHOLE_BYTES_MAX = 2 << 20;
 
+    private static final long PART_BYTES_MAX = 64 * 1024;
+
     private final Headers headers;
 
     LargeKvResponses(Headers headers) {
@@ -90,6 +92,10 @@ final class LargeKvResponses {
 
     private static PairsMessage operation(TxnOpResult result) {
         var out = new PairsMessage();
+        if (!isStored(result) && pairBytes(result) <= PART_BYTES_MAX) {
+            // One part needs fewer objects, and a nested transaction may have thousands of results.
+            return out.fields(KvResponses.operation(result));
+        }
         if (result instanceof RangeResult.Rows rows) {
             return out.message(1, rows(header(rows.revision()), rows));
         }

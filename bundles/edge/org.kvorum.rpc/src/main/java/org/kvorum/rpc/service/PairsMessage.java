@@ -17,6 +17,12 @@ import org.kvorum.bytes.wire.WireWriter;
 final class PairsMessage implements LargeMessage {
     private static final int TAG_AND_LENGTH = 12;
 
+    /** The objects of a segment, approximately. */
+    private static final int SEGMENT_BYTES = 80;
+
+    /** The objects of pairs in the store, without their rows, approximately. */
+    private static final int STORED_BYTES = 250;
+
     private final List<Segment> segments = new ArrayList<>();
     private long length;
     private long partBytesMax;
@@ -104,10 +110,11 @@ final class PairsMessage implements LargeMessage {
 
     @Override
     public long heldBytes() {
-        long bytes = 0;
+        long bytes = (long) SEGMENT_BYTES * segments.size();
         for (var segment : segments) {
             bytes += segment instanceof Segment.Pairs stored
-                    ? (long) StoredPairs.ROW_BYTES * stored.pairs().size()
+                    ? STORED_BYTES
+                            + (long) StoredPairs.ROW_BYTES * stored.pairs().size()
                     : ((Segment.Whole) segment).bytes().length();
         }
         return bytes;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.RangeResult;
@@ -32,11 +33,23 @@ final class LargeKvResponsesTest {
             } else {
                 large++;
                 assertThat(message.partBytesMax()).isLessThan(100_000);
-                assertThat(message.heldBytes()).isEqualTo(whole.length());
+                assertThat(message.heldBytes()).isBetween((long) whole.length(), whole.length() * 11L / 10);
                 assertThat(message.gather().equals(whole)).isTrue();
             }
         }
         assertThat(large).isBetween(5, 35);
+    }
+
+    @Test
+    void manyTinyResultsNeedFewObjects() {
+        TxnOpResult result = new RangeResult.Rows(7, List.of(Bytes.wrap(new byte[30])), false, 1);
+        for (int level = 0; level < 3; level++) {
+            result = new WriteResult.Txn(7, true, Collections.nCopies(42, result));
+        }
+
+        var message = Objects.requireNonNull(new LargeKvResponses(headers).of((WriteResult) result));
+
+        assertThat(message.heldBytes()).isBetween(message.length(), message.length() * 11 / 10);
     }
 
     private WriteResult.Txn txn(int operations, boolean nests) {
