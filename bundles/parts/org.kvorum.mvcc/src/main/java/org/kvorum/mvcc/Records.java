@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.CompactedException;
+import org.kvorum.api.kv.PairBytes;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
@@ -70,14 +71,7 @@ final class Records {
 
     /** Estimates the memory of a result of {@link #pairs}; reads nothing. */
     static long heapBytes(List<Bytes> pairs) {
-        if (pairs instanceof StoredPairs) {
-            return (long) StoredPairs.ROW_BYTES * pairs.size();
-        }
-        long bytes = 0;
-        for (int i = 0; i < pairs.size(); i++) {
-            bytes += pairs.get(i).length();
-        }
-        return bytes;
+        return pairs instanceof StoredPairs ? (long) StoredPairs.ROW_BYTES * pairs.size() : PairBytes.of(pairs);
     }
 
     /** Returns about the size of all records that this object has written. Apply loop. */

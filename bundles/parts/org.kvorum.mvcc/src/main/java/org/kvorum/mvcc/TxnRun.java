@@ -5,10 +5,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore.LeaseBook;
+import org.kvorum.api.kv.PairBytes;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.TxnOpResult;
@@ -239,8 +239,7 @@ final class TxnRun {
         long bytes = Records.heapBytes(pairs);
         if (pairs instanceof StoredPairs later) {
             stored.add(later);
-            long length =
-                    IntStream.range(0, later.size()).mapToLong(later::length).sum();
+            long length = PairBytes.of(later);
             // A short result counts in full even in the store. That limits their number.
             bytes = records.isLarge(length) ? bytes : length;
         } else {

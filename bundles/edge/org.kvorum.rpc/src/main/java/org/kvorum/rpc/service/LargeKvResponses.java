@@ -2,6 +2,7 @@
 package org.kvorum.rpc.service;
 
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.PairBytes;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.TxnOpResult;
@@ -39,7 +40,7 @@ final class LargeKvResponses {
         if (result instanceof WriteResult.Deleted deleted && isStored(deleted)) {
             return deleted(new PairsMessage().fields(headers.begin(deleted.revision(), 0)), deleted);
         }
-        if (result instanceof WriteResult.Txn txn && (isStored(txn) || pairBytes(txn) > WHOLE_BYTES_MAX)) {
+        if (result instanceof WriteResult.Txn txn && (isStored(txn) || PairBytes.of(txn) > WHOLE_BYTES_MAX)) {
             return txn(new PairsMessage().fields(headers.begin(txn.revision(), 0)), txn);
         }
         return null;
@@ -53,26 +54,6 @@ final class LargeKvResponses {
             return deleted.prevKvs() instanceof StoredPairs;
         }
         return result instanceof WriteResult.Txn txn && txn.responses().stream().anyMatch(LargeKvResponses::isStored);
-    }
-
-    /** Returns the size of the pairs of a result that is all in memory. */
-    private static long pairBytes(TxnOpResult result) {
-        if (result instanceof WriteResult.Put put) {
-            var previous = put.prevKv();
-            return previous == null ? 0 : previous.length();
-        }
-        long bytes = 0;
-        if (result instanceof WriteResult.Txn txn) {
-            for (var response : txn.responses()) {
-                bytes += pairBytes(response);
-            }
-        } else {
-            for (var pair :
-                    result instanceof RangeResult.Rows rows ? rows.kvs() : ((WriteResult.Deleted) result).prevKvs()) {
-                bytes += pair.length();
-            }
-        }
-        return bytes;
     }
 
     private static PairsMessage rows(PairsMessage out, RangeResult.Rows rows) {
@@ -92,7 +73,7 @@ final class LargeKvResponses {
 
     private static PairsMessage operation(TxnOpResult result) {
         var out = new PairsMessage();
-        if (!isStored(result) && pairBytes(result) <= PART_BYTES_MAX) {
+        if (!isStored(result) && PairBytes.of(result) <= PART_BYTES_MAX) {
             // One part needs fewer objects, and a nested transaction may have thousands of results.
             return out.fields(KvResponses.operation(result));
         }

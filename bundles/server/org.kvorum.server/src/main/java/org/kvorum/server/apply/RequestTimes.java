@@ -2,21 +2,18 @@
 package org.kvorum.server.apply;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.PairBytes;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.kv.StoredPairs;
-import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
@@ -142,31 +139,6 @@ public final class RequestTimes {
         if (result instanceof ApplyResult.Kv kv) {
             return bytes(kv.result());
         }
-        if (result instanceof RangeResult.Rows rows) {
-            return bytes(rows.kvs());
-        }
-        if (result instanceof WriteResult.Deleted deleted) {
-            return bytes(deleted.prevKvs());
-        }
-        if (result instanceof WriteResult.Put put) {
-            var before = put.prevKv();
-            return before == null ? 0 : before.length();
-        }
-        long sum = 0;
-        if (result instanceof WriteResult.Txn txn) {
-            // no stream, because transactions may be nested deep
-            for (var response : txn.responses()) {
-                sum += bytes(response);
-            }
-        }
-        return sum;
-    }
-
-    private static long bytes(List<Bytes> pairs) {
-        if (pairs instanceof StoredPairs stored) {
-            // Do not iterate: that reads all pairs, and then allows compactions to remove them before they are sent.
-            return IntStream.range(0, stored.size()).mapToLong(stored::length).sum();
-        }
-        return pairs.stream().mapToLong(Bytes::length).sum();
+        return result instanceof TxnOpResult pairs ? PairBytes.of(pairs) : 0;
     }
 }

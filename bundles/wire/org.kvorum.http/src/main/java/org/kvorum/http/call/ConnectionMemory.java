@@ -361,7 +361,7 @@ public final class ConnectionMemory {
          * when it is empty. Event loop only.
          */
         public boolean isChannelFull() {
-            return inChannel > 0 && channels.used() > Math.max(channels.bytesMax() / 2, all.used() / 4 * 5);
+            return hasChannelBacklog() && channels.used() > Math.max(channels.bytesMax() / 2, all.used() / 4 * 5);
         }
 
         /** Returns whether output waits for the socket of a trusted connection. Event loop only. */
