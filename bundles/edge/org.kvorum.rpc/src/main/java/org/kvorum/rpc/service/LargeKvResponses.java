@@ -66,17 +66,26 @@ final class LargeKvResponses {
     }
 
     private static PairsMessage txn(PairsMessage out, WriteResult.Txn txn) {
-        out.fields(new WireWriter(FIELDS).bool(2, txn.succeeded()));
-        txn.responses().forEach(response -> out.message(3, operation(response)));
-        return out;
+        // Successive short results share a part, because a nested transaction may have thousands of them.
+        var part = new WireWriter(FIELDS).bool(2, txn.succeeded());
+        for (var response : txn.responses()) {
+            if (isStored(response) || PairBytes.of(response) > PART_BYTES_MAX) {
+                out.fields(part).message(3, operation(response));
+                part = new WireWriter(FIELDS);
+            } else {
+                var encoded = KvResponses.operation(response).toBytesInPlace();
+                if (part.length() + encoded.length() > PART_BYTES_MAX) {
+                    out.fields(part);
+                    part = new WireWriter(FIELDS);
+                }
+                part.bytesPresent(3, encoded);
+            }
+        }
+        return out.fields(part);
     }
 
     private static PairsMessage operation(TxnOpResult result) {
         var out = new PairsMessage();
-        if (!isStored(result) && PairBytes.of(result) <= PART_BYTES_MAX) {
-            // One part needs fewer objects, and a nested transaction may have thousands of results.
-            return out.fields(KvResponses.operation(result));
-        }
         if (result instanceof RangeResult.Rows rows) {
             return out.message(1, rows(header(rows.revision()), rows));
         }

@@ -73,7 +73,7 @@ final class PairsMessage implements LargeMessage {
 
     /** Appends encoded fields. */
     PairsMessage fields(WireWriter fields) {
-        return whole(fields.toBytes());
+        return fields.length() == 0 ? this : whole(fields.toBytes());
     }
 
     /** Appends a repeated field. */

@@ -14,6 +14,7 @@ import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.fake.FakeMember;
+import org.kvorum.rpc.fake.FakePairs;
 
 final class LargeKvResponsesTest {
     private final Headers headers = new Headers(new FakeMember());
@@ -50,6 +51,33 @@ final class LargeKvResponsesTest {
         var message = Objects.requireNonNull(new LargeKvResponses(headers).of((WriteResult) result));
 
         assertThat(message.heldBytes()).isBetween(message.length(), message.length() * 11 / 10);
+    }
+
+    @Test
+    void tinyResultsBetweenStoredOnesNeedFewObjects() {
+        var pairs = List.of(Bytes.wrap(new byte[1024]));
+        for (int i = 0; i < 100; i++) {
+            var results = new ArrayList<TxnOpResult>(
+                    Collections.nCopies(random.nextInt(128), new RangeResult.Rows(7, List.of(), false, 0)));
+            int stored = 1 + random.nextInt(3);
+            for (int j = 0; j < stored; j++) {
+                var later = new FakePairs(pairs, () -> {});
+                results.add(
+                        random.nextInt(results.size() + 1),
+                        random.nextBoolean()
+                                ? new RangeResult.Rows(7, later, false, 1)
+                                : new WriteResult.Deleted(7, 1, later));
+            }
+            var txn = new WriteResult.Txn(7, random.nextBoolean(), results);
+            if (random.nextBoolean()) {
+                txn = new WriteResult.Txn(7, random.nextBoolean(), List.of(txn));
+            }
+
+            var message = Objects.requireNonNull(new LargeKvResponses(headers).of(txn));
+
+            assertThat(message.heldBytes()).isLessThan(message.length() + 1000L * stored);
+            assertThat(message.gather()).isEqualTo(new KvResponses(headers).txn(7, txn));
+        }
     }
 
     private WriteResult.Txn txn(int operations, boolean nests) {
