@@ -31,6 +31,9 @@ final class Authorization {
 
     private record State(int incarnation, long revision, boolean enabled) {}
 
+    /** Whether authentication was enabled at an auth revision. */
+    record Mode(long revision, boolean enabled) {}
+
     /**
      * A request before its response.
      *
@@ -44,6 +47,7 @@ final class Authorization {
 
     /** Looks at the users and roles of a member. Must be called after each step. */
     void observe(Machine machine, KvorumMember member) {
+        machine.takeAuthModes().forEach(mode -> (mode.enabled() ? enabledAt : disabledAt).add(mode.revision()));
         var auth = member.users().auth();
         var state = new State(machine.incarnation(), auth.revision(), auth.isEnabled());
         if (state.equals(seen.put(machine.name(), state))) {

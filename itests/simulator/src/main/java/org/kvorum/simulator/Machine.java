@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthStoreFactory;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
@@ -86,6 +88,7 @@ final class Machine {
     private static final long PENDING_BYTES_MAX = 64L << 20;
 
     private final Run run;
+    private final List<Authorization.Mode> authModes = new ArrayList<>();
     private final Scenario scenario;
     private final Trace trace;
     private final SimNetwork network;
@@ -698,7 +701,7 @@ final class Machine {
                 new HeapLessorFactory(metrics),
                 new LoopWatchHubFactory(metrics),
                 new BackendMembershipFactory(),
-                new BackendAuthStoreFactory().with(() -> List.of(new SimpleTokenProvider())),
+                recordingModes(new BackendAuthStoreFactory().with(() -> List.of(new SimpleTokenProvider()))),
                 new FilePolicyFactory(),
                 new SimTransportFactory(network, name),
                 new BboltFormat(),
@@ -713,6 +716,29 @@ final class Machine {
                         Restores.checked(run, run.sabotage.on(byInterval ? new Backups() : new Backups(30_000))),
                         run.target.seenBy(this))));
         return run.sabotage.on(parts, name);
+    }
+
+    /** One step can apply several entries, and so disable authentication and enable it again. */
+    private AuthStoreFactory recordingModes(AuthStoreFactory stores) {
+        return wrap(AuthStoreFactory.class, stores, (opening, options, open) -> {
+            var opened = open.with(options);
+            return opened instanceof AuthStore store
+                    ? wrap(AuthStore.class, store, (method, arguments, call) -> {
+                        var result = call.with(arguments);
+                        if (method.equals("apply")) {
+                            authModes.add(new Authorization.Mode(store.revision(), store.isEnabled()));
+                        }
+                        return result;
+                    })
+                    : opened;
+        });
+    }
+
+    /** Returns the modes after the auth commands that were applied since the last call. */
+    List<Authorization.Mode> takeAuthModes() {
+        var modes = List.copyOf(authModes);
+        authModes.clear();
+        return modes;
     }
 
     /** A read may wait for the disk, even if a cache has its result in this run. */
