@@ -259,7 +259,10 @@ final class ClientApps {
         read(member, "lock/").forEach(entry -> problems.add(entry.keyText() + " is still in the queue"));
         var candidates =
                 read(member, "election/").stream().map(KvEntry::text).sorted().toList();
-        if (!candidates.equals(names)
+        // If a candidate's key was lost undetectably, it notices that only when its turn comes.
+        var expected =
+                undetectable ? names.stream().filter(candidates::contains).toList() : names;
+        if (!candidates.equals(expected)
                 || apps.stream().filter(ClientApp::isLeader).count() != 1) {
             problems.add("the election has the candidates " + candidates + ", and the leaders "
                     + apps.stream()
