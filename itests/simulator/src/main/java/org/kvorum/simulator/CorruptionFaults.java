@@ -412,7 +412,7 @@ final class CorruptionFaults {
         var disk = now.machine.environment().disk();
         disk.setContent(
                 corruption.file(),
-                now.ran && !isUnreadSegment(corruption, disk) && !isAncestryStillLost(corruption, disk)
+                now.ran && !isUnreadSegment(corruption, disk) && !isStillLost(corruption, disk)
                         ? corruption.reverted(disk.contentOf(corruption.file()))
                         : corruption.before().toByteArray());
         now.machine.setCorrupt(false);
@@ -433,13 +433,14 @@ final class CorruptionFaults {
     }
 
     /**
-     * Returns whether the corrupt file is the member's ancestry, and the member has not written it again. Its log
-     * cannot prove the ancestry before the backup has one of its entries, so it refuses to write until it has the file
-     * back.
+     * Returns whether the member can run without the corrupt file, and has not written it again. Without its ancestry,
+     * it refuses to write the backup, unless its log proves the ancestry. A snapshot that the start did not need is
+     * found by the scrubber.
      */
-    private static boolean isAncestryStillLost(Corruption corruption, MemoryDisk disk) {
+    private static boolean isStillLost(Corruption corruption, MemoryDisk disk) {
         var now = disk.contentOf(corruption.file());
-        return corruption.file().endsWith(OfflineTools.TIMELINE_FILE)
+        return (corruption.file().endsWith(OfflineTools.TIMELINE_FILE)
+                        || corruption.file().toString().endsWith(".snapshot"))
                 && Objects.equals(now == null ? null : Bytes.wrap(now), corruption.after());
     }
 
