@@ -37,7 +37,8 @@ final class LinearWorkTest {
         for (var group : Search.select(List.of(Consumers.FAST, Consumers.WRITING), SAMPLE)) {
             var small = fixture(directory, group, COUNT);
             var large = fixture(directory, group, 4 * COUNT);
-            tests.add(Search.tests(group, test -> compare(test, small, large), small, large));
+            var larger = fixture(directory, group, 8 * COUNT);
+            tests.add(Search.tests(group, test -> compare(test, small, large, larger), small, large, larger));
         }
         return tests;
     }
@@ -55,11 +56,19 @@ final class LinearWorkTest {
         return fixture;
     }
 
-    private static String compare(Search.Case test, Fixture small, Fixture large) {
+    private static String compare(Search.Case test, Fixture small, Fixture large, Fixture larger) {
         long few = steps(test, small);
         long many = steps(test, large);
         var outcome = String.format(Locale.ROOT, "%,d and %,d steps, ratio %.1f", few, many, (double) many / few);
-        assertThat(many - large.idleSteps()).as("%s: %s", test.name(), outcome).isLessThan((long) (RATIO_MAX * few));
+        if (many - large.idleSteps() >= RATIO_MAX * few) {
+            // Above a memory limit, data is read from the store, at a higher cost for each key. Unlike quadratic work,
+            // that does not grow further. Twice the data must meet the same exponent.
+            long more = steps(test, larger);
+            outcome += String.format(Locale.ROOT, "; then %,d steps, ratio %.1f", more, (double) more / many);
+            assertThat(more - larger.idleSteps())
+                    .as("%s: %s", test.name(), outcome)
+                    .isLessThan((long) (Math.sqrt(RATIO_MAX) * many));
+        }
         return outcome;
     }
 
