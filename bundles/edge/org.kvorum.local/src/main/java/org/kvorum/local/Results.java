@@ -11,6 +11,7 @@ import org.kvorum.api.client.OpResult;
 import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.TxnResult;
+import org.kvorum.api.kv.PairBytes;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
@@ -34,9 +35,7 @@ final class Results {
         var stored = StoredPairs.in(result);
         long bytes = 0;
         for (var pairs : stored) {
-            for (int i = 0; i < pairs.size(); i++) {
-                bytes += ENTRY_BYTES + pairs.length(i);
-            }
+            bytes += PairBytes.of(pairs) + (long) ENTRY_BYTES * pairs.size();
         }
         if (bytes > bytesMax) {
             stored.forEach(StoredPairs::release);

@@ -2,8 +2,8 @@
 package org.kvorum.rpc.service;
 
 import java.util.List;
+import org.kvorum.api.kv.PairBytes;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.rpc.LargeMessage;
@@ -131,11 +131,7 @@ final class KvResponses {
     }
 
     private static int size(List<Bytes> pairs) {
-        long size = TAIL;
-        var stored = pairs instanceof StoredPairs known ? known : null;
-        for (int i = 0; i < pairs.size(); i++) {
-            size += (stored == null ? pairs.get(i).length() : stored.length(i)) + PAIR_OVERHEAD;
-        }
+        long size = TAIL + PairBytes.of(pairs) + (long) PAIR_OVERHEAD * pairs.size();
         return (int) Math.min(size, Integer.MAX_VALUE - Headers.BYTES_MAX - TAIL);
     }
 
