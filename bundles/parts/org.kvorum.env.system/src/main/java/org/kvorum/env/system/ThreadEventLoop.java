@@ -91,7 +91,11 @@ final class ThreadEventLoop implements EventLoop {
                 : delay.compareTo(Duration.ofNanos(DELAY_NANOS_MAX)) < 0 ? delay.toNanos() : DELAY_NANOS_MAX;
         var timer = new Timer(ticker.nanos() + nanos, task);
         onLoop(() -> timers.add(timer));
-        return () -> onLoop(() -> timers.remove(timer));
+        return () -> {
+            // The loop may reach the deadline before it runs the removal.
+            timer.cancelled = true;
+            onLoop(() -> timers.remove(timer));
+        };
     }
 
     private void onLoop(Runnable change) {
@@ -156,7 +160,9 @@ final class ThreadEventLoop implements EventLoop {
         // schedule the next one without a delay could block the tasks.
         long now = ticker.nanos();
         for (var due = timers.poll(now); due != null && !stopped; due = timers.poll(now)) {
-            due.task.run();
+            if (!due.cancelled) {
+                due.task.run();
+            }
         }
     }
 

@@ -17,7 +17,8 @@ final class TimerQueue {
         /** From 1 on; 0 before the timer is added. */
         private long order;
 
-        private boolean removed;
+        /** Any thread may set it. */
+        volatile boolean cancelled;
 
         Timer(long deadlineNanos, Runnable task) {
             this.deadlineNanos = deadlineNanos;
@@ -41,10 +42,10 @@ final class TimerQueue {
     }
 
     /**
-     * Adds a timer, unless it was removed: the loop can cancel a timer that is still on its way from another thread.
+     * Adds a timer, unless it was cancelled: the loop can cancel a timer that is still on its way from another thread.
      */
     void add(Timer timer) {
-        if (!timer.removed) {
+        if (!timer.cancelled) {
             timer.order = ++sequence;
             timers.add(timer);
         }
@@ -58,7 +59,7 @@ final class TimerQueue {
 
     /** Removes a timer if it is still in the queue. */
     void remove(Timer timer) {
-        timer.removed = true;
+        timer.cancelled = true;
         timers.remove(timer);
     }
 }

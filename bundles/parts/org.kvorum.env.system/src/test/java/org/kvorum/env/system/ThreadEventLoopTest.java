@@ -117,6 +117,25 @@ final class ThreadEventLoopTest {
         assertThat(order).containsExactly("kept");
     }
 
+    @Test
+    void aCancellationFromAnotherThreadDoesNotWaitForTheLoop() throws InterruptedException {
+        List<String> order = Collections.synchronizedList(new ArrayList<>());
+        var busy = new CountDownLatch(1);
+        var release = new Semaphore(0);
+        try (var loop = newStoppedLoop()) {
+            var timer = loop.schedule(Duration.ofMillis(20), () -> order.add("cancelled"));
+            loop.execute(() -> {
+                busy.countDown();
+                release.acquireUninterruptibly();
+            });
+            busy.await();
+            timer.cancel();
+            time.set(Duration.ofMillis(20).toNanos());
+            release.release();
+        }
+        assertThat(order).isEmpty();
+    }
+
     /** Returns a loop whose clock changes only with {@link #setTime}. */
     private EventLoop newStoppedLoop() {
         return ThreadEventLoop.start("loop under test", time::get, failures::add);
