@@ -101,10 +101,25 @@ final class SimTransport implements Transport {
             if (target != null
                     && (target.clusterId() != clusterId()
                             || target.service.members().stream().noneMatch(each -> each.id() == localId()))) {
-                network.carry(machine, target.machine, () -> target.loop.execute(() -> target.called(callTo(id))));
+                network.carry(
+                        machine,
+                        target.machine,
+                        () -> target.loop.execute(() -> {
+                            target.called(callTo(id));
+                            target.rejectsAsRemoved(this);
+                        }));
             }
         });
         loop.schedule(Duration.ofSeconds(1), this::dial);
+    }
+
+    /** Tells a sender if it was removed. A real stream learns that even from another member than the one it dials. */
+    private boolean rejectsAsRemoved(SimTransport sender) {
+        boolean removed = !closed && sender.clusterId() == clusterId() && handler.isRemoved(sender.localId());
+        if (removed) {
+            network.carry(machine, sender.machine, () -> sender.loop.execute(sender.handler::removed));
+        }
+        return removed;
     }
 
     void called(PeerCall call) {
@@ -271,8 +286,7 @@ final class SimTransport implements Transport {
             called(sender.callTo(0));
             return;
         }
-        if (handler.isRemoved(sender.localId())) {
-            network.carry(machine, sender.machine, () -> sender.loop.execute(sender.handler::removed));
+        if (rejectsAsRemoved(sender)) {
             return;
         }
         // A stream includes the sender's URLs, so that a member can answer before it has applied the membership.
