@@ -48,6 +48,7 @@ final class FaultyDisk {
     private Runnable atLastSync = () -> {};
     private boolean full;
     private boolean failed;
+    private long stepsToFailure = -1;
 
     FaultyDisk(Run run, String name, SimEnvironment environment) {
         this.simulation = run.simulation;
@@ -64,6 +65,11 @@ final class FaultyDisk {
             }
             beforeStep(step, path);
         });
+    }
+
+    /** Lets one step fail, after this many others; none if the number is negative. */
+    void failOnceAfter(int steps) {
+        stepsToFailure = steps;
     }
 
     /** Returns whether a step may have failed since the process started. */
@@ -160,7 +166,7 @@ final class FaultyDisk {
         if (environment.inLoop()) {
             takeTime(step, path);
         }
-        if (failingSteps.contains(step) && failing.contain(path) && dice.chance(failures)) {
+        if (stepsToFailure-- == 0 || (failingSteps.contains(step) && failing.contain(path) && dice.chance(failures))) {
             trace.add(() -> name + " disk " + step + " " + path + " fails");
             trace.count("I/O errors");
             failed = true;

@@ -2,14 +2,17 @@
 package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,6 +124,37 @@ final class RepairSimTest {
             }
         }
         cluster.await(() -> cluster.actions(action) == 1);
+    }
+
+    /** The member may exit at the error. If it stays, it must not keep anything that its repair needs. */
+    @Test
+    @Tag("full")
+    void storeIsRebuiltAfterAnIoErrorAtAnyStepOfTheStart() {
+        // The last run has no fault, because it has too few steps.
+        boolean failed = true;
+        for (int step = 0; failed; step++) {
+            var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE);
+            for (int i = 0; i < 20; i++) {
+                assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "k" + i, 10)))
+                        .isTrue();
+            }
+            cluster.runFor(Duration.ofSeconds(1));
+            var machine = cluster.machines().get(0);
+            var disk = machine.environment().disk();
+            cluster.kill(machine);
+            disk.setContent(Database.FILE, Arrays.copyOf(disk.contentOf(Database.FILE), 8192));
+            machine.setCorrupt(true);
+            machine.disk().failOnceAfter(step);
+            assertThat(machine.start()).isEmpty();
+            machine.disk().failOnceAfter(-1);
+            failed = machine.disk().hasFailed();
+            if (!machine.isRunning()) {
+                assertThat(machine.start()).isEmpty();
+            }
+            assertThatCode(() -> cluster.await(() -> cluster.actions("rebuild-store") == 1))
+                    .as("step %d", step)
+                    .doesNotThrowAnyException();
+        }
     }
 
     /**

@@ -50,7 +50,6 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
-import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.log.RequestIds;
 import org.kvorum.server.offline.Offline;
@@ -218,39 +217,37 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
                 throw new IOException("no snapshot file contains the membership at log index " + start.index());
             }
             var content = openLog(start);
-            long changes;
-            RaftLog memory;
+            Voter.Log log = null;
             try {
-                memory = Bootstrap.log(
+                var memory = Bootstrap.log(
                         start,
                         content.entries(),
                         content.hardState(),
                         0,
                         membership,
                         parts.environment().memory());
-                changes = content.entries().stream()
+                long changes = content.entries().stream()
                         .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
                         .count();
-            } catch (UncheckedIOException e) {
-                content.wal().close();
-                throw Objects.requireNonNull(e.getCause());
-            }
-            if (membership.members().size() + changes < 2) {
-                content.wal().close();
-                return null;
-            }
-            if (start.index() + content.entries().size() < content.hardState().commit()) {
-                content.wal().close();
-                throw new IOException("the WAL ends before its commit index");
-            }
-            try {
+                if (membership.members().size() + changes < 2) {
+                    return null;
+                }
+                if (start.index() + content.entries().size()
+                        < content.hardState().commit()) {
+                    throw new IOException("the WAL ends before its commit index");
+                }
                 content.wal().sync();
-            } catch (IOException e) {
-                content.wal().close();
-                throw e;
+                inventory = files.inventory(false);
+                log = new Voter.Log(start, content, memory, membership);
+                return log;
+            } catch (UncheckedIOException e) {
+                throw Objects.requireNonNull(e.getCause());
+            } finally {
+                if (log == null) {
+                    // The repair needs the lock of the WAL.
+                    content.wal().close();
+                }
             }
-            inventory = files.inventory(false);
-            return new Voter.Log(start, content, memory, membership);
         } catch (IOException | IllegalArgumentException e) {
             LOG.atWarn().addKeyValue("error", e.getMessage()).log(NO_VOTE);
             return null;
