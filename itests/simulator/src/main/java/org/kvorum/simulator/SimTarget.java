@@ -176,6 +176,11 @@ final class SimTarget {
         return writers.getOrDefault(timeline, Set.of()).contains(generation);
     }
 
+    /** Returns whether the current cluster has written to any timeline. */
+    boolean isWrittenNow() {
+        return writers.keySet().stream().anyMatch(this::isWrittenNow);
+    }
+
     /** Returns all objects by name; a test may change them. */
     Map<String, byte[]> objects() {
         return objects;

@@ -70,6 +70,10 @@ final class World {
 
     private HistoryRecorder recorder = new HistoryRecorder();
     private long startRevision = 1;
+
+    /** The IDs of the members that were restored or forced after a disaster. */
+    private List<Long> inheritedIds = List.of();
+
     private int readers;
     private LongReader.@Nullable Backup backup;
 
@@ -240,9 +244,23 @@ final class World {
         } else if (run.isClean()) {
             var statuses = machines.stream()
                     .flatMap(machine -> machine.member().stream())
-                    .map(member -> member.diagnostics().backup());
-            violation("backup", "the backup does not catch up when all is well again: " + statuses.toList());
+                    .map(member -> member.diagnostics().backup())
+                    .toList();
+            if (hasLostAncestry()
+                    && statuses.stream()
+                            .allMatch(status -> status.problems().toString().contains("belongs to another cluster"))) {
+                trace.count("targets refused without ancestry");
+            } else {
+                violation("backup", "the backup does not catch up when all is well again: " + statuses);
+            }
         }
+    }
+
+    /** Returns whether all members that knew the origin of this cluster have left before one wrote to the target. */
+    private boolean hasLostAncestry() {
+        return !inheritedIds.isEmpty()
+                && !run.target.isWrittenNow()
+                && machines.stream().map(Machine::lastId).noneMatch(inheritedIds::contains);
     }
 
     /** Checks that the consensus counts the same voters as the state machine. */
@@ -415,6 +433,7 @@ final class World {
                 new Response.Ranged(first.revision(), first.kvs(), first.kvs().size()));
         lost.judge(List.of());
         startRevision = first.revision();
+        inheritedIds = machines.stream().map(Machine::lastId).toList();
         run.applications.restored();
         recorder = new HistoryRecorder(startRevision, first.kvs());
         startClients();
