@@ -45,7 +45,8 @@ class CorruptionChecksTest {
     @CsvSource({"xodus, kvorum/xodus", "bbolt, snap"})
     void comparisonOfKeysFindsTheMember(String engine, String store) throws Exception {
         try (var cluster = clusterWithCorruption(engine, store, true)) {
-            awaitAlarm(cluster);
+            cluster.restart("c");
+            awaitAlarm(cluster, true);
         }
     }
 
@@ -54,15 +55,17 @@ class CorruptionChecksTest {
     void comparisonOfCompactionsFindsTheMember(String engine, String store) throws Exception {
         try (var cluster = clusterWithCorruption(engine, store, false)) {
             var compaction = new CompactionRequest(cluster.leader().keys().revision(), true);
-            get(cluster.leader().propose(compaction, Caller.process()));
-            awaitAlarm(cluster);
+            // The follower must be done before c. Otherwise no hash has a quorum, and the alarm names no member.
+            var follower = cluster.member(cluster.member("a").isLeader() ? "b" : "a");
+            get(follower.propose(compaction, Caller.process()));
+            cluster.restart("c");
+            awaitAlarm(cluster, false);
         }
     }
 
     @Test
     void memberWithOtherKeysDoesNotStart() throws Exception {
         try (var cluster = clusterWithCorruption("xodus", "kvorum/xodus", false)) {
-            cluster.stop("c");
             cluster.with("feature-gates", "InitialCorruptCheck=true");
             assertThatThrownBy(() -> cluster.restart("c"))
                     .isInstanceOf(StartException.class)
@@ -108,7 +111,7 @@ class CorruptionChecksTest {
         return log.lines().toString();
     }
 
-    /** Bootstraps a cluster in which the member {@code c} has another value than the others. */
+    /** Bootstraps a cluster in which the member {@code c} is stopped, and has another value than the others. */
     private LocalCluster clusterWithCorruption(String engine, String store, boolean comparesKeys) throws Exception {
         var cluster = new LocalCluster(directory)
                 .with("storage-engine", engine)
@@ -124,7 +127,6 @@ class CorruptionChecksTest {
         assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).isEmpty();
         cluster.stop("c");
         corruption(RealParts.engine(engine), directory.resolve("c/member").resolve(store));
-        cluster.restart("c");
         return cluster;
     }
 
@@ -145,17 +147,17 @@ class CorruptionChecksTest {
     }
 
     /**
-     * Waits for the alarm of the member {@code c}. The leader takes its own data for right. So if {@code c} has become
-     * the leader, which a busy machine can cause, the alarm names another member.
+     * Waits for the alarm of the member {@code c}. When it compares keys, the leader takes its own data for right. So
+     * if {@code c} has become the leader, which a busy machine can cause, the alarm then names another member.
      */
-    private static void awaitAlarm(LocalCluster cluster) {
+    private static void awaitAlarm(LocalCluster cluster, boolean comparesKeys) {
         var corrupt = cluster.member("c");
         boolean led = corrupt.isLeader();
         LocalCluster.await(
                 () -> !cluster.leader().maintenance().alarms(AlarmRequest.NONE).isEmpty());
         led |= corrupt.isLeader();
         var alarm = new AlarmRequest(0, corrupt.memberId(), AlarmRequest.CORRUPT);
-        if (led) {
+        if (led && comparesKeys) {
             assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).doesNotContain(alarm);
         } else {
             assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).containsExactly(alarm);
