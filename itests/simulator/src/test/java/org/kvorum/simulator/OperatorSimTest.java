@@ -138,7 +138,7 @@ final class OperatorSimTest {
         assertThat(m3.member().orElseThrow().memberId()).isEqualTo(id);
     }
 
-    /** If its peers have been replaced too, none of them tells the member that it was removed, as in etcd. */
+    /** If its peers have been replaced too, their successors tell the member that it was removed, as in etcd. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void volumeThatReturnsAfterReplacementsIsKept(int replacements) {
@@ -154,14 +154,8 @@ final class OperatorSimTest {
         restart(m3, volume);
         run(LONG);
         assertNothingQuarantined();
-        if (replacements == 1) {
-            assertThat(request().data().keys()).isEqualTo(5);
-            approve(m3);
-        } else {
-            assertIgnored(m3);
-            restart(m3, Map.of());
-            run(LONG);
-        }
+        assertThat(request().data().keys()).isEqualTo(5);
+        approve(m3);
         assertThat(count(m3.member().orElseThrow(), "key")).isEqualTo(5);
     }
 
