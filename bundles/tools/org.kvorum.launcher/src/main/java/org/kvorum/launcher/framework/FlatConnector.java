@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.osgi.framework.BundleActivator;
@@ -34,6 +36,7 @@ final class FlatConnector implements ModuleConnector {
     private static final String SCHEME = "kvorum:";
 
     private final Map<String, JarState> jars = new LinkedHashMap<>();
+    private final Set<String> connected = ConcurrentHashMap.newKeySet();
     private final HeaderIndex index;
 
     /** Connects the bundles in the index, and records the state of their files for comparison. */
@@ -63,13 +66,14 @@ final class FlatConnector implements ModuleConnector {
     @Override
     public Optional<ConnectModule> connect(String location) {
         return Optional.ofNullable(jars.get(location)).map(jar -> {
-            var content = content(jar);
+            // The first connection is no update, even if an upgrade has replaced the jar since the start.
+            var content = content(jar, !connected.add(location));
             return () -> content;
         });
     }
 
-    private FlatContent content(JarState jar) {
-        if (jar.hasChanged()) {
+    private FlatContent content(JarState jar, boolean update) {
+        if (update && jar.hasChanged()) {
             try {
                 return new FlatContent(HeaderIndex.open(jar.path()), Optional.empty(), Optional.empty());
             } catch (IOException e) {

@@ -128,6 +128,22 @@ class FlatConnectorTest {
         }
     }
 
+    /** The platform's bundles are installed seconds after the start, and must match those that are running. */
+    @Test
+    void aBundleStaysOnTheClassPathWhenAnUpgradeReplacesItsJarBeforeItIsInstalled() throws Exception {
+        var before = bundle().getVersion();
+        bundle().uninstall();
+        stop();
+        var jars = NAMES.stream().map(this::jar).toList();
+        connector = new FlatConnector(jars, HeaderIndex.of(() -> jars, directory));
+        Files.move(newer(), jar(UPDATED), StandardCopyOption.REPLACE_EXISTING);
+        framework = start();
+        assertThat(bundle().getVersion()).isEqualTo(before);
+        assertThat(bundle().loadClass(TYPE).getClassLoader()).isSameAs(Bytes.class.getClassLoader());
+        bundle().update();
+        assertUpdated(before);
+    }
+
     private void assertUpdated(Version before) throws Exception {
         assertThat(bundle().getState()).isEqualTo(Bundle.ACTIVE);
         assertThat(bundle().getVersion()).isGreaterThan(before);
