@@ -57,6 +57,8 @@ final class Upgrade {
             }
             progress.accept("starting the " + older.name() + " version in " + directory);
             var ids = KvorumCluster.started(cluster).ids();
+            // The shell starts the platform bundles. 0.1.0-rc.1 would take them from the replaced files.
+            useShell(cluster.members().get(0), older);
             var pace = new LoadClient.Pace(Duration.ofMillis(25), true);
             var rounds = new Rounds(cluster, directory, random, pace, progress);
             var churn = new Churn(rounds.endpoints(), random, GENERATIONS);
@@ -112,6 +114,10 @@ final class Upgrade {
             client.maintenance().defragment(url).join();
             client.maintenance().snapshot(url, OutputStream.nullOutputStream()).join();
         }
+        useShell(member, build);
+    }
+
+    private static void useShell(ClusterMember member, Build build) throws InterruptedException {
         assertThat(build.run("kvorumctl", "shell", "--data-dir=" + member.unit().dataDirectory(), "-c", "storage list"))
                 .contains("xodus");
     }
