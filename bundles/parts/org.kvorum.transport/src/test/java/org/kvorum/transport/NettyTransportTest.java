@@ -54,6 +54,10 @@ final class NettyTransportTest {
             a.reach(b);
             b.reach(a);
             await("both are active", () -> a.isActive(b) && b.isActive(a));
+            // Until then, messages take the pipeline, which drops most of a burst.
+            await(
+                    "both streams are connected",
+                    () -> a.calls.stream().filter(call -> call.to() == a.id).count() >= 2);
             a.forget();
             b.forget();
             List<Message> appends = appends(a, b, 500);
