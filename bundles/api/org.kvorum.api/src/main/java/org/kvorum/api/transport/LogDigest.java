@@ -68,7 +68,7 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
         return lastTerm() == other.lastTerm() ? lastIndex() < other.lastIndex() : lastTerm() < other.lastTerm();
     }
 
-    /** Returns the first index at which the entries differ; {@link Long#MAX_VALUE} if all that both have are equal. */
+    /** Returns the first index at which the entries are known to differ; {@link Long#MAX_VALUE} if there is none. */
     public long firstDifference(LogDigest other) {
         for (long index = Math.max(firstIndex, other.firstIndex);
                 index <= Math.min(lastIndex(), other.lastIndex());
@@ -79,10 +79,24 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
                 return index;
             }
         }
-        return Long.MAX_VALUE;
+        return termDecreasesTo(other) || other.termDecreasesTo(this) ? Math.min(commit, other.commit) : Long.MAX_VALUE;
     }
 
-    /** Returns whether the entries that both logs still have show two histories with one cluster ID. */
+    /**
+     * Returns whether a log begins after the commit index of this one, with a committed entry of a lower term. Terms
+     * never decrease along one log, so it had another entry at that index.
+     */
+    private boolean termDecreasesTo(LogDigest later) {
+        long term = later.committedTerm(later.firstIndex);
+        return commit < later.firstIndex && 0 < term && term < committedTerm(commit);
+    }
+
+    /** Returns 0 if the term is unknown, as in a database of etcd 3.4, or if the entry is not committed. */
+    private long committedTerm(long index) {
+        return firstIndex <= index && index <= Math.min(commit, lastIndex()) ? term(index) : 0;
+    }
+
+    /** Returns whether the entries that the logs still have show two histories with one cluster ID. */
     public boolean hasDivergedFrom(LogDigest other) {
         long index = firstDifference(other);
         return clusterId == other.clusterId
@@ -91,7 +105,11 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
     }
 
     private long lastTerm() {
-        return lastIndex() < firstIndex ? 0 : at(lastIndex()) >>> Integer.SIZE;
+        return lastIndex() < firstIndex ? 0 : term(lastIndex());
+    }
+
+    private long term(long index) {
+        return at(index) >>> Integer.SIZE;
     }
 
     private long at(long index) {

@@ -4,6 +4,7 @@ package org.kvorum.api.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.bytes.Bytes;
@@ -28,6 +29,29 @@ final class LogDigestTest {
                 .isEqualTo(other.hasDivergedFrom(own))
                 .isEqualTo(diverged);
         assertThat(own.hasDivergedFrom(LogDigest.NONE)).isFalse();
+    }
+
+    /** The own log has entries 1 and 2 in the terms 2 and 4. The other one has only a snapshot at index 9. */
+    @ParameterizedTest
+    @CsvSource({
+        "2, 3, 9, true",
+        "2, 0, 9, false",
+        "2, 4, 9, false",
+        "2, 5, 9, false",
+        "1, 3, 9, false",
+        "1, 1, 9, true",
+        "2, 3, 8, false"
+    })
+    void laterCommittedEntryOfALowerTermShowsAnotherHistory(long commit, long term, long theirs, boolean diverged) {
+        var own = digest("2a 4b", commit);
+        var other = LogDigest.of(7, 9, theirs, List.of(Entry.normal(term, 9, Bytes.EMPTY)));
+        assertThat(own.hasDivergedFrom(other))
+                .isEqualTo(other.hasDivergedFrom(own))
+                .isEqualTo(diverged);
+        assertThat(own.firstDifference(other))
+                .isEqualTo(other.firstDifference(own))
+                .isEqualTo(diverged ? commit : Long.MAX_VALUE);
+        assertThat(other.hasDivergedFrom(LogDigest.decode(Bytes.EMPTY))).isFalse();
     }
 
     private static LogDigest digest(String log, long commit) {
