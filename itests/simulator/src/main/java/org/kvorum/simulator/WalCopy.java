@@ -73,8 +73,12 @@ record WalCopy(WalMetadata identity, WalSnapshot start, List<Entry> entries, lon
     boolean covers(WalCopy other) {
         return identity.clusterId() == other.identity.clusterId()
                 && other.commit <= start.index() + entries.size()
+                && (start.index() < other.start.index() || other.start.term() <= start.term())
                 && other.entries.stream()
-                        .filter(entry -> start.index() < entry.index() && entry.index() <= other.commit)
-                        .allMatch(entry -> entry.equals(entries.get((int) (entry.index() - start.index() - 1))));
+                        .filter(entry -> entry.index() <= other.commit)
+                        // Of the entries in the snapshot, it is only known that none has a higher term.
+                        .allMatch(entry -> entry.index() <= start.index()
+                                ? entry.term() <= start.term()
+                                : entry.equals(entries.get((int) (entry.index() - start.index() - 1))));
     }
 }

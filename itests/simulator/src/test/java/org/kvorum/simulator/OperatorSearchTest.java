@@ -173,6 +173,8 @@ final class OperatorSearchTest {
     @ValueSource(
             strings = {
                 "bootstrap migrated,earlier m3,earlier m1,write compacted",
+                "bootstrap restored,empty m2 reboot m1/0.3/m2/10/m3,snapshot all,write compacted,"
+                        + "earlier all m3/10/m2/0/m1",
                 "bootstrap etcd,cut m2,stop all,snapshot m1,other m1 reboot m1/0.3/m2/3/m3,deny all,wait 70,"
                         + "restored all m1/10/m3/10/m2,replace-if-empty m1,auto-repair m3,write compacted",
                 "bootstrap etcd,empty all m2/3/m1/0/m3,original m1,restored m3,restored m2 reboot m2/3/m1/0.3/m3",
