@@ -67,12 +67,17 @@ public final class Gofail implements FailPoints {
 
     @Override
     public @Nullable String failure(FailPoint point) {
-        var term = terms.get(point);
+        var term = currentTerm(point);
         if (term == null) {
             return null;
         }
         counter(point).incrementAndGet();
         return term.act();
+    }
+
+    /** Waits for {@link #handle}, so that a change is in effect when its response arrives. */
+    private synchronized @Nullable FailTerm currentTerm(FailPoint point) {
+        return terms.get(point);
     }
 
     private AtomicLong counter(FailPoint point) {
@@ -134,8 +139,11 @@ public final class Gofail implements FailPoints {
     }
 
     private void serve(HttpExchange exchange) throws IOException {
+        handle(exchange, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    }
+
+    private synchronized void handle(HttpExchange exchange, String body) throws IOException {
         var path = exchange.getRequestURI().getPath().substring(1);
-        var body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         Runnable change = () -> {};
         try {
             switch (exchange.getRequestMethod()) {

@@ -4,6 +4,9 @@ package org.kvorum.failpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +61,24 @@ class GofailTest {
         long begun = System.nanoTime();
         driver.failure(FailPoint.BEFORE_COMMIT);
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThanOrEqualTo(Duration.ofMillis(49));
+    }
+
+    @Test
+    void aTermIsInEffectWhenTheResponseArrives() throws IOException {
+        var server = driver.listen("127.0.0.1:0");
+        try {
+            for (int i = 1000; i < 2000; i++) {
+                try (var socket = new Socket()) {
+                    socket.connect(server.getAddress());
+                    var request = "PUT /defragdbFail HTTP/1.0\r\nContent-Length: 14\r\n\r\nreturn(\"" + i + "\")";
+                    socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                    assertThat(socket.getInputStream().read()).isEqualTo('H');
+                    assertThat(driver.failure(FailPoint.DEFRAGDB_FAIL)).isEqualTo(String.valueOf(i));
+                }
+            }
+        } finally {
+            server.stop(0);
+        }
     }
 
     @ParameterizedTest
