@@ -119,7 +119,8 @@ public enum ErrorCode {
      */
     public static ErrorCode ofText(String text) {
         for (var error : values()) {
-            if (text.equals(error.text) || text.startsWith(error.text + ": ")) {
+            if (text.equals(error.text)
+                    || (text.startsWith(error.text) && text.startsWith(": ", error.text.length()))) {
                 return error;
             }
         }
