@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.awt.Color;
 import java.io.File;
 import java.io.IOException;
@@ -31,8 +33,7 @@ final class Resources {
 
     /** A figure, the quantile of its samples that represents a period, and the growth that counts as noise. */
     enum Figure {
-        // The lowest samples are those just after a collection.
-        HEAP("used heap, MB", 0.1, 10),
+        HEAP("live heap, MB", 0.5, 10),
         NATIVE("resident memory without heap and files, MB", 0.5, 20),
         THREADS("threads", 0.5, 4),
         DESCRIPTORS("file descriptors", 0.5, 8),
@@ -64,11 +65,29 @@ final class Resources {
         var metrics = metrics(member);
         var status = Files.readAllLines(Path.of("/proc/" + member.process().pid() + "/status"));
         double anonymous = number(status, "RssAnon:") * 1024;
-        add(Figure.HEAP, series, minutes, number(metrics, "go_memstats_heap_inuse_bytes ") / MB);
         add(Figure.NATIVE, series, minutes, (anonymous - number(metrics, "go_memstats_heap_sys_bytes ")) / MB);
         add(Figure.THREADS, series, minutes, number(status, "Threads:"));
         add(Figure.DESCRIPTORS, series, minutes, number(metrics, "process_open_fds "));
         add(Figure.DISK, series, minutes, size(member.unit().dataDirectory().toFile()) / MB);
+    }
+
+    /**
+     * Runs a full collection, because the garbage in the used heap is several times the live objects. Leaves their
+     * class histogram in the member's directory.
+     */
+    void measureHeap(String series, ClusterMember member, double minutes) throws IOException, InterruptedException {
+        var histogram = member.unit().directory().resolve("heap." + (int) minutes);
+        var jcmd = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/jcmd",
+                        Long.toString(member.process().pid()),
+                        "GC.class_histogram")
+                .redirectErrorStream(true)
+                .redirectOutput(histogram.toFile())
+                .start();
+        assertThat(jcmd.waitFor()).as("see %s", histogram).isZero();
+        // The last line is "Total INSTANCES BYTES".
+        var text = Files.readString(histogram).strip();
+        add(Figure.HEAP, series, minutes, Long.parseLong(text.substring(text.lastIndexOf(' ') + 1)) / MB);
     }
 
     void measure(History history, double minutes) {

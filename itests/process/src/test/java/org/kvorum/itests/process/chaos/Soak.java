@@ -36,7 +36,10 @@ final class Soak {
     private static final int ROUNDS_PER_FAULT = 6;
     private static final int ROUNDS_PER_CERTIFICATE = 10;
 
-    /** The first rounds have one kind each, so that every run has all of them. */
+    /** A full collection in every round would hide resources that only a collection releases. */
+    private static final int ROUNDS_PER_HEAP_SAMPLE = 5;
+
+    /** The first rounds have one kind each, so that every run has all of them. The second half ends a process. */
     private static final int FAULT_KINDS = 6;
 
     /** A member that misses two rotations fails. */
@@ -170,7 +173,9 @@ final class Soak {
                 if (rounds.count() <= FAULT_KINDS) {
                     fault(rounds.count() - 1, cluster, rounds);
                 } else if (rounds.count() % ROUNDS_PER_FAULT == 0) {
-                    fault(random.nextInt(FAULT_KINDS), cluster, rounds);
+                    // A new process uses less, so none starts in the two quarters that are compared.
+                    boolean compared = 4 * (clock.now() - start) / duration.toNanos() % 2 == 1;
+                    fault(random.nextInt(FAULT_KINDS / 2) + (compared ? 0 : FAULT_KINDS / 2), cluster, rounds);
                 }
                 MemberProcess.pause(Duration.ofNanos(Math.max(0, end - clock.now())));
             });
@@ -178,7 +183,11 @@ final class Soak {
             double minutes = (clock.now() - start) / 60e9;
             resources.measure(history, minutes);
             for (int i = 0; i < ENGINES.size(); i++) {
-                resources.measure(ENGINES.get(i) + (i == 0 ? ", not restarted" : ""), cluster.member(i), minutes);
+                var series = ENGINES.get(i) + (i == 0 ? ", not restarted" : "");
+                resources.measure(series, cluster.member(i), minutes);
+                if ((rounds.count() - 1) % ROUNDS_PER_HEAP_SAMPLE == 0) {
+                    resources.measureHeap(series, cluster.member(i), minutes);
+                }
             }
             resources.plot(plot);
         }
