@@ -31,22 +31,20 @@ final class Resources {
     private static final double MB = 1e6;
     private static final double GROWTH_MAX = 1.15;
 
-    /** A figure, the quantile of its samples that represents a period, and the growth that counts as noise. */
+    /** A figure, and the growth that counts as noise. */
     enum Figure {
-        HEAP("live heap, MB", 0.5, 10),
-        NATIVE("resident memory without heap and files, MB", 0.5, 20),
-        THREADS("threads", 0.5, 4),
-        DESCRIPTORS("file descriptors", 0.5, 8),
-        DISK("data directory, MB", 0.5, 64),
-        LATENCY("latency, ms", 0.5, 5);
+        HEAP("live heap, MB", 10),
+        NATIVE("resident memory without heap and files, MB", 20),
+        THREADS("threads", 4),
+        DESCRIPTORS("file descriptors", 8),
+        DISK("data directory, MB", 64),
+        LATENCY("latency, ms", 5);
 
         private final String title;
-        private final double quantile;
         private final double noise;
 
-        Figure(String title, double quantile, double noise) {
+        Figure(String title, double noise) {
             this.title = title;
-            this.quantile = quantile;
             this.noise = noise;
         }
     }
@@ -126,7 +124,7 @@ final class Resources {
         return values.stream().sorted().toList().get((int) (quantile * (values.size() - 1)));
     }
 
-    /** A series in the second and in the last quarter of a run. The first quarter is the warm-up. */
+    /** The medians of a series in the second and last quarter of a run. The first quarter is the warm-up. */
     record Trend(Figure figure, String series, double early, double late) {
         boolean grows() {
             return late > early + Math.abs(early) * (GROWTH_MAX - 1) + figure.noise;
@@ -154,8 +152,8 @@ final class Resources {
                 trends.add(new Trend(
                         figure,
                         name,
-                        quantile(values.subList(quarter, 2 * quarter), figure.quantile),
-                        quantile(values.subList(values.size() - quarter, values.size()), figure.quantile)));
+                        quantile(values.subList(quarter, 2 * quarter), 0.5),
+                        quantile(values.subList(values.size() - quarter, values.size()), 0.5)));
             }
         }));
         return trends;

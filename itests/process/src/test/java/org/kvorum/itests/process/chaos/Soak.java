@@ -39,7 +39,7 @@ final class Soak {
     /** A full collection in every round would hide resources that only a collection releases. */
     private static final int ROUNDS_PER_HEAP_SAMPLE = 5;
 
-    /** The first rounds have one kind each, so that every run has all of them. The second half ends a process. */
+    /** The first rounds have one kind each, so that every run has all of them. Kinds 3 to 5 end a process. */
     private static final int FAULT_KINDS = 6;
 
     /** A member that misses two rotations fails. */
