@@ -90,16 +90,7 @@ class CostTest {
 
     /** Returns what {@link #THREADS} have allocated. Below 100 MiB, a thread dump gives that in KiB or bytes. */
     private static long allocatedBytes(MemberProcess member) throws Exception {
-        var jcmd = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/jcmd",
-                        "-J-Dsun.tools.attach.attachTimeout=300000",
-                        Long.toString(member.pid()),
-                        "Thread.print",
-                        "-e")
-                .redirectErrorStream(true)
-                .start();
-        var dump = new String(jcmd.getInputStream().readAllBytes(), UTF_8);
-        assertThat(jcmd.waitFor()).as(dump).isZero();
+        var dump = member.jcmd("Thread.print -e");
         long total = 0;
         for (var thread : THREADS) {
             long bytes = Pattern.compile("(?m)^\"" + thread + ".* allocated=(\\d+)([BKM]) ")

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -303,6 +304,23 @@ public final class MemberProcess implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
         }
+    }
+
+    /** Runs a diagnostic command in the member's JVM, and returns its output. Fails if {@code jcmd} does. */
+    public String jcmd(String command) throws IOException, InterruptedException {
+        var jcmd = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/jcmd",
+                        "-J-Dsun.tools.attach.attachTimeout=300000",
+                        Long.toString(pid()),
+                        command)
+                .redirectErrorStream(true)
+                .start();
+        var output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        int status = jcmd.waitFor();
+        if (status != 0) {
+            throw new AssertionError("jcmd " + command + " ended with " + status + ": " + output);
+        }
+        return output;
     }
 
     /** Kills the process if it is still running. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process.chaos;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.awt.Color;
 import java.io.File;
 import java.io.IOException;
@@ -74,17 +72,10 @@ final class Resources {
      * class histogram in the member's directory.
      */
     void measureHeap(String series, ClusterMember member, double minutes) throws IOException, InterruptedException {
-        var histogram = member.unit().directory().resolve("heap." + (int) minutes);
-        var jcmd = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/jcmd",
-                        Long.toString(member.process().pid()),
-                        "GC.class_histogram")
-                .redirectErrorStream(true)
-                .redirectOutput(histogram.toFile())
-                .start();
-        assertThat(jcmd.waitFor()).as("see %s", histogram).isZero();
+        var histogram = member.process().jcmd("GC.class_histogram");
+        Files.writeString(member.unit().directory().resolve("heap." + (int) minutes), histogram);
         // The last line is "Total INSTANCES BYTES".
-        var text = Files.readString(histogram).strip();
+        var text = histogram.strip();
         add(Figure.HEAP, series, minutes, Long.parseLong(text.substring(text.lastIndexOf(' ') + 1)) / MB);
     }
 
