@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,30 +51,20 @@ final class HangingDiskTest {
     }
 
     private MemberParts withDisk(MemberParts parts) {
-        return parts.with(disks.get(started++).around(WalFactory.class, parts.wals()));
+        return parts.with(
+                disks.get(started++).around(WalFactory.class, parts.wals(), List.of(WalFactory.class, Wal.class)));
     }
 
-    private static final class Disk {
+    private static final class Disk implements Interceptor {
         /** The end of the time in which nothing is written. */
         volatile CountDownLatch hangs = new CountDownLatch(0);
 
-        /** Returns the part, and all that it creates, with this disk. */
-        <T> T around(Class<T> type, T part) {
-            return type.cast(
-                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                        if (method.getName().equals("append")) {
-                            hangs.await();
-                        }
-                        try {
-                            var result = method.invoke(part, arguments);
-                            if (result instanceof WalFactory factory) {
-                                return around(WalFactory.class, factory);
-                            }
-                            return result instanceof Wal wal ? around(Wal.class, wal) : result;
-                        } catch (InvocationTargetException e) {
-                            throw e.getCause();
-                        }
-                    }));
+        @Override
+        public @Nullable Object intercept(String method, Callable<@Nullable Object> call) throws Exception {
+            if (method.equals("append")) {
+                hangs.await();
+            }
+            return call.call();
         }
     }
 }

@@ -24,6 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.DiskFile;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Hints;
@@ -31,6 +33,7 @@ import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.metrics.SeriesRegistry;
+import org.kvorum.server.start.MemberParts;
 import org.kvorum.spi.metrics.Sample;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.Store;
@@ -63,7 +66,7 @@ class ScrubTest {
             }
             // A stop waits for the files.
             cluster.stop("a");
-            var restarted = cluster.restart("a");
+            var restarted = cluster.with(this::withoutWritesDuringFlip).restart("a");
 
             // Again and again, because a commit or a snapshot may write the record again.
             await(() -> {
@@ -159,7 +162,21 @@ class ScrubTest {
                 .sum();
     }
 
-    private void flip(String suffix) {
+    /** A commit can reuse a page after a flip has found the value in it. The flip would then change other bytes. */
+    private MemberParts withoutWritesDuringFlip(MemberParts parts) {
+        Interceptor exclusive = (method, call) -> {
+            if (!method.equals("write") && !method.equals("truncate")) {
+                return call.call();
+            }
+            synchronized (this) {
+                return call.call();
+            }
+        };
+        return parts.with(
+                exclusive.around(Environment.class, parts.environment(), List.of(Disk.class, DiskFile.class)));
+    }
+
+    private synchronized void flip(String suffix) {
         try (var files = Files.walk(directory)) {
             for (var file :
                     files.filter(path -> path.toString().endsWith(suffix)).toList()) {
