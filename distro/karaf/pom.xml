@@ -123,7 +123,7 @@
               </descriptors>
               <distribution>org.apache.karaf:apache-karaf-minimal</distribution>
               <karafVersion>${karaf.version}</karafVersion>
-              <javase>17</javase>
+              <javase>25</javase>
               <framework>
                 <feature>framework</feature>
               </framework>

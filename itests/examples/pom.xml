@@ -20,6 +20,33 @@
   </properties>
 
   <dependencies>
+    <!-- The parents of our POMs. The option addParentPoms would fail on the POM of BoringSSL, which Maven rejects. -->
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>kvorum</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>bundles</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.itests.support</artifactId>
@@ -108,7 +135,6 @@
               <outputDirectory>${project.build.directory}/repository</outputDirectory>
               <useRepositoryLayout>true</useRepositoryLayout>
               <copyPom>true</copyPom>
-              <addParentPoms>true</addParentPoms>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>

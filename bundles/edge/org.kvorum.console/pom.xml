@@ -24,7 +24,7 @@
     <codemirror.view.version>6.41.0</codemirror.view.version>
     <codemirror.yaml.version>6.1.3</codemirror.yaml.version>
     <crelt.version>1.0.6</crelt.version>
-    <diff.version>5.1.0</diff.version>
+    <diff.version>8.0.4</diff.version>
     <inter.version>5.2.5</inter.version>
     <keyname.version>2.2.8</keyname.version>
     <kubernetes.client.version>27.0.1</kubernetes.client.version>
@@ -33,9 +33,9 @@
     <lezer.json.version>1.0.3</lezer.json.version>
     <lezer.lr.version>1.4.8</lezer.lr.version>
     <lezer.yaml.version>1.0.4</lezer.yaml.version>
-    <lit.element.version>4.2.1</lit.element.version>
-    <lit.reactive.version>2.1.1</lit.reactive.version>
-    <lit.version>3.3.1</lit.version>
+    <lit.element.version>4.2.2</lit.element.version>
+    <lit.reactive.version>2.1.2</lit.reactive.version>
+    <lit.version>3.3.3</lit.version>
     <lucide.version>0.468.0</lucide.version>
     <style.mod.version>4.1.3</style.mod.version>
     <uplot.version>1.6.30</uplot.version>

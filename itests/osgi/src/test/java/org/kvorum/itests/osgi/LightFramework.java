@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.felix.framework.FrameworkFactory;
+import org.apache.felix.framework.Felix;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.support.Await;
 import org.osgi.framework.Bundle;
@@ -138,7 +138,7 @@ final class LightFramework {
         settings.put("felix.fileinstall.enableConfigSave", "false");
         // Without a Log Service, SCR prints each injected exception.
         settings.put("ds.log.enabled", String.valueOf(Boolean.getBoolean("kvorum.verbose")));
-        framework = equinox ? equinox(settings, libraries.equinox) : new FrameworkFactory().newFramework(settings);
+        framework = equinox ? equinox(settings, libraries.equinox) : new Felix(settings);
     }
 
     private static Framework equinox(Map<String, Object> settings, ClassLoader loader) {
