@@ -46,8 +46,9 @@ class BenchTest {
         CommandLine bench = Bench.commandLine();
         assertThat(bench.getSubcommands())
                 .containsKeys("etcd-tool", "everyday", "startup", "compare", "kubernetes", "failover", "fill");
-        bench.getSubcommands().forEach((name, command) -> assertThat(command.getUsageMessage())
-                .contains("Usage: bench " + name));
+        bench.getSubcommands()
+                .forEach(
+                        (name, command) -> assertThat(command.getUsageMessage()).contains("Usage: bench " + name));
     }
 
     @Test

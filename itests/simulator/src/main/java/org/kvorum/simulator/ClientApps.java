@@ -211,18 +211,22 @@ final class ClientApps {
 
         long[] revision = {0};
         apps.get(0).connector.execute(() -> write(written -> revision[0] = written));
-        expect("recovery", () -> apps.stream()
-                .filter(app -> revision[0] == 0 || !app.hasSeen(revision[0]))
-                .map(app -> app.name + " has not seen revision " + revision[0])
-                .toList());
+        expect(
+                "recovery",
+                () -> apps.stream()
+                        .filter(app -> revision[0] == 0 || !app.hasSeen(revision[0]))
+                        .map(app -> app.name + " has not seen revision " + revision[0])
+                        .toList());
 
         apps.forEach(app -> app.connector.execute(app::closeAll));
         expect("release", this::leftovers);
         apps.forEach(app -> app.connector.execute(app::shutDown));
-        expect("release", () -> apps.stream()
-                .filter(app -> app.connector.connections() > 0)
-                .map(app -> app.name + " is connected")
-                .toList());
+        expect(
+                "release",
+                () -> apps.stream()
+                        .filter(app -> app.connector.connections() > 0)
+                        .map(app -> app.name + " is connected")
+                        .toList());
         CURRENT.remove();
     }
 

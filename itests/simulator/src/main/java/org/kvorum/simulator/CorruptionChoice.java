@@ -85,13 +85,12 @@ final class CorruptionChoice {
         if (before == null) {
             return Optional.empty();
         }
-        var after =
-                switch (kind) {
-                    case MISSING_FILE -> null;
-                    case OLDER_FILE -> older.getOrDefault(path, before);
-                    case SHORT_FILE -> before.slice(0, dice.chance(0.2) ? 0 : dice.below(before.length()));
-                    case FLIPPED_BIT, LOST_WRITE, MISPLACED_WRITE -> inOneBlock(kind, path);
-                };
+        var after = switch (kind) {
+            case MISSING_FILE -> null;
+            case OLDER_FILE -> older.getOrDefault(path, before);
+            case SHORT_FILE -> before.slice(0, dice.chance(0.2) ? 0 : dice.below(before.length()));
+            case FLIPPED_BIT, LOST_WRITE, MISPLACED_WRITE -> inOneBlock(kind, path);
+        };
         return before.equals(after) ? Optional.empty() : Optional.of(new Corruption(kind, path, before, after));
     }
 

@@ -28,8 +28,9 @@ final class EventRecorder {
 
     /** Listens to a member that has just started. */
     void attend(Machine machine) {
-        machine.process().ifPresent(member -> Machine.storeOf(member)
-                .addListener((revision, events) -> hear(machine, revision, events)));
+        machine.process()
+                .ifPresent(member ->
+                        Machine.storeOf(member).addListener((revision, events) -> hear(machine, revision, events)));
     }
 
     private void hear(Machine machine, long revision, List<KvEvent> events) {

@@ -178,12 +178,11 @@ final class FaultyDisk {
     }
 
     private void takeTime(DiskStep step, Path path) {
-        long base =
-                switch (step) {
-                    case SYNC, SYNC_DIRECTORY -> syncNanos;
-                    case WRITE -> 20_000;
-                    default -> 5_000;
-                };
+        long base = switch (step) {
+            case SYNC, SYNC_DIRECTORY -> syncNanos;
+            case WRITE -> 20_000;
+            default -> 5_000;
+        };
         if (simulation.nanos() < stalledUntil && stalled.contain(path)) {
             simulation.stallUntil(stalledUntil);
         }

@@ -48,8 +48,9 @@ final class LongReader {
 
     void readBackup(KvorumMember member) {
         long least = member.keys().revision();
-        var unused = member.maintenance().snapshot(Caller.process()).thenAccept(snapshot -> world.loop()
-                .execute(() -> {
+        var unused = member.maintenance()
+                .snapshot(Caller.process())
+                .thenAccept(snapshot -> world.loop().execute(() -> {
                     var content = ByteBuffer.allocate(Math.toIntExact(snapshot.sizeBytes()));
                     later(() -> readPiece(snapshot, content, least), snapshot::close);
                 }));
@@ -88,8 +89,9 @@ final class LongReader {
     void readKeys(KvorumMember member) {
         var all = KeyRange.all();
         var request = new RangeRequest(all.key(), all.end(), 0, 0, 0, 0, true, false, false, 0, 0, 0, 0);
-        var unused = member.keys().range(request, Caller.process()).thenAccept(result -> world.loop()
-                .execute(() -> {
+        var unused = member.keys()
+                .range(request, Caller.process())
+                .thenAccept(result -> world.loop().execute(() -> {
                     var rows = (RangeResult.Rows) result;
                     later(() -> readPiece(rows, rows.kvs().iterator(), new ArrayList<>()), () -> {});
                 }));

@@ -675,8 +675,10 @@ final class OperatedCluster extends Operator<Map<Path, Bytes>> {
      * WAL belongs to another history, although it no longer has the entries that differ.
      */
     boolean hasLogBeyondTheLeader() {
-        return leaders().stream().anyMatch(leader -> logs().stream()
-                .anyMatch(log -> leader.status().committedIndex() < log.start().index()));
+        return leaders().stream()
+                .anyMatch(leader -> logs().stream()
+                        .anyMatch(log ->
+                                leader.status().committedIndex() < log.start().index()));
     }
 
     /**

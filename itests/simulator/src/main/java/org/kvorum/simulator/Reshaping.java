@@ -44,35 +44,37 @@ final class Reshaping {
 
     /** Starts any change, without waiting for its result. */
     void change() {
-        world.leader().ifPresent(machine -> machine.member().ifPresent(leader -> {
-            var members = leader.cluster().members();
-            var learner = members.stream().filter(MemberInfo::learner).findFirst();
-            if (learner.isPresent() && dice.chance(0.6)) {
-                promote(leader, learner.get());
-            } else if (2 < voters(leader) && dice.chance(0.4)) {
-                remove(leader, dice.oneOf(members));
-            } else if (members.size() < MEMBERS_MAX) {
-                add(leader, dice.chance(0.6));
-            }
-            delayApplier(machine);
-        }));
+        world.leader()
+                .ifPresent(machine -> machine.member().ifPresent(leader -> {
+                    var members = leader.cluster().members();
+                    var learner = members.stream().filter(MemberInfo::learner).findFirst();
+                    if (learner.isPresent() && dice.chance(0.6)) {
+                        promote(leader, learner.get());
+                    } else if (2 < voters(leader) && dice.chance(0.4)) {
+                        remove(leader, dice.oneOf(members));
+                    } else if (members.size() < MEMBERS_MAX) {
+                        add(leader, dice.chance(0.6));
+                    }
+                    delayApplier(machine);
+                }));
     }
 
     /** Starts the next change on the way down to one voter, or from there up to two. */
     void resize() {
-        world.leader().ifPresent(machine -> machine.member().ifPresent(leader -> {
-            var learner = leader.cluster().members().stream()
-                    .filter(MemberInfo::learner)
-                    .findFirst();
-            if (learner.isPresent()) {
-                promote(leader, learner.get());
-            } else if (voters(leader) == 1) {
-                add(leader, dice.chance(0.7));
-            } else {
-                remove(leader, dice.oneOf(leader.cluster().members()));
-            }
-            delayApplier(machine);
-        }));
+        world.leader()
+                .ifPresent(machine -> machine.member().ifPresent(leader -> {
+                    var learner = leader.cluster().members().stream()
+                            .filter(MemberInfo::learner)
+                            .findFirst();
+                    if (learner.isPresent()) {
+                        promote(leader, learner.get());
+                    } else if (voters(leader) == 1) {
+                        add(leader, dice.chance(0.7));
+                    } else {
+                        remove(leader, dice.oneOf(leader.cluster().members()));
+                    }
+                    delayApplier(machine);
+                }));
     }
 
     /** Sometimes lets the leader apply a change later than the others do. */
@@ -100,8 +102,9 @@ final class Reshaping {
         }
         world.trace().add(() -> "remove " + nameOf(gone));
         unwanted.add(nameOf(gone));
-        var unused = leader.cluster().removeMember(gone.id(), Caller.process()).thenRun(() -> world.trace()
-                .count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
+        var unused = leader.cluster()
+                .removeMember(gone.id(), Caller.process())
+                .thenRun(() -> world.trace().count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
     }
 
     private boolean isKept(Machine machine) {

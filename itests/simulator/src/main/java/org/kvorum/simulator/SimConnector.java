@@ -198,16 +198,18 @@ final class SimConnector implements MemberConnector, Scheduler {
         var result = new CompletableFuture<Channel>();
         var timeout = schedule(CONNECT_TIMEOUT, () -> result.completeExceptionally(new IOException("no response")));
         var unused = result.whenComplete((link, failure) -> timeout.cancel());
-        network.schedule(latency().plusNanos(Math.max(0, silence(machine))), () -> run.applications
-                .edge(machine)
-                .ifPresentOrElse(
-                        edge -> edge.loop.execute(() -> timers.execute(() -> {
-                            if (!result.isDone()) {
-                                result.complete(new Link(machine, edge));
-                            }
-                        })),
-                        () -> timers.execute(
-                                () -> result.completeExceptionally(new IOException("connection refused")))));
+        network.schedule(
+                latency().plusNanos(Math.max(0, silence(machine))),
+                () -> run.applications
+                        .edge(machine)
+                        .ifPresentOrElse(
+                                edge -> edge.loop.execute(() -> timers.execute(() -> {
+                                    if (!result.isDone()) {
+                                        result.complete(new Link(machine, edge));
+                                    }
+                                })),
+                                () -> timers.execute(
+                                        () -> result.completeExceptionally(new IOException("connection refused")))));
         return result;
     }
 

@@ -317,8 +317,13 @@ final class SimTransport implements Transport {
         if (target == null) {
             network.idleAt(peers.getOrDefault(to, List.of()))
                     .ifPresent(idle -> network.carry(
-                            machine, idle.machine(), () -> idle.loop().execute(() -> idle.listener()
-                                    .take((Message.InstallSnapshot) RaftCodec.decodeMessage(encoded), content))));
+                            machine,
+                            idle.machine(),
+                            () -> idle.loop()
+                                    .execute(() -> idle.listener()
+                                            .take(
+                                                    (Message.InstallSnapshot) RaftCodec.decodeMessage(encoded),
+                                                    content))));
             outcome.is(false);
             return;
         }

@@ -127,21 +127,19 @@ final class Translation {
     }
 
     private static org.kvorum.command.Compare guard(Compare compare) {
-        int target =
-                switch (compare.target()) {
-                    case VERSION -> org.kvorum.command.Compare.VERSION;
-                    case CREATE -> org.kvorum.command.Compare.CREATE;
-                    case MOD -> org.kvorum.command.Compare.MOD;
-                    case VALUE -> org.kvorum.command.Compare.VALUE;
-                    case LEASE -> org.kvorum.command.Compare.LEASE;
-                };
-        int result =
-                switch (compare.result()) {
-                    case EQUAL -> org.kvorum.command.Compare.EQUAL;
-                    case GREATER -> org.kvorum.command.Compare.GREATER;
-                    case LESS -> org.kvorum.command.Compare.LESS;
-                    case NOT_EQUAL -> org.kvorum.command.Compare.NOT_EQUAL;
-                };
+        int target = switch (compare.target()) {
+            case VERSION -> org.kvorum.command.Compare.VERSION;
+            case CREATE -> org.kvorum.command.Compare.CREATE;
+            case MOD -> org.kvorum.command.Compare.MOD;
+            case VALUE -> org.kvorum.command.Compare.VALUE;
+            case LEASE -> org.kvorum.command.Compare.LEASE;
+        };
+        int result = switch (compare.result()) {
+            case EQUAL -> org.kvorum.command.Compare.EQUAL;
+            case GREATER -> org.kvorum.command.Compare.GREATER;
+            case LESS -> org.kvorum.command.Compare.LESS;
+            case NOT_EQUAL -> org.kvorum.command.Compare.NOT_EQUAL;
+        };
         var range = compare.range();
         boolean value = target == org.kvorum.command.Compare.VALUE;
         int union = target == org.kvorum.command.Compare.LEASE ? 8 : 4 + target;

@@ -65,8 +65,10 @@ record WalCopy(WalMetadata identity, WalSnapshot start, List<Entry> entries, lon
 
     /** Returns whether the two WALs have different entries with the same index and term, committed or not. */
     boolean breaksLogMatching(WalCopy other) {
-        return entries.stream().anyMatch(own -> other.entries.stream()
-                .anyMatch(entry -> entry.index() == own.index() && entry.term() == own.term() && !entry.equals(own)));
+        return entries.stream()
+                .anyMatch(own -> other.entries.stream()
+                        .anyMatch(entry ->
+                                entry.index() == own.index() && entry.term() == own.term() && !entry.equals(own)));
     }
 
     /** Returns whether this WAL has all that is committed in another one. */

@@ -25,8 +25,10 @@ final class BackupExpirySimTest {
 
     /** The ages are below and above the snapshot interval. */
     static Stream<Arguments> rules() {
-        return Stream.of("objects", "files", "files and directories").flatMap(what -> Stream.of(5, 14)
-                .flatMap(age -> Stream.of("busy", "idle", "stopped").map(state -> Arguments.of(what, age, state))));
+        return Stream.of("objects", "files", "files and directories")
+                .flatMap(what -> Stream.of(5, 14)
+                        .flatMap(age ->
+                                Stream.of("busy", "idle", "stopped").map(state -> Arguments.of(what, age, state))));
     }
 
     @ParameterizedTest

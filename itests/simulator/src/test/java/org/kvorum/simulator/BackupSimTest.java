@@ -254,8 +254,9 @@ final class BackupSimTest {
         long second = put("second");
         cluster.kill(cluster.machineOf(cluster.leader()));
         pass(5);
-        assertThat(timelines()).singleElement().satisfies(only -> assertThat(only.spans())
-                .hasSize(1));
+        assertThat(timelines())
+                .singleElement()
+                .satisfies(only -> assertThat(only.spans()).hasSize(1));
         assertThat(revisionOf(LATEST)).isEqualTo(second);
         assertThat(revisionOf(new RecoveryTarget.Time(between))).isEqualTo(first);
     }

@@ -221,8 +221,10 @@ final class BackupWriterSimTest {
             written.putAll(cluster.target().objects());
         }
         cluster.target().objects().putAll(written);
-        assertThat(timelines()).as("one timeline").singleElement().satisfies(only -> assertThat(only.problems())
-                .isEmpty());
+        assertThat(timelines())
+                .as("one timeline")
+                .singleElement()
+                .satisfies(only -> assertThat(only.problems()).isEmpty());
         assertThat(latest()).isEqualTo(revision);
     }
 

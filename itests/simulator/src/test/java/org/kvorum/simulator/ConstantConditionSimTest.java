@@ -70,8 +70,9 @@ final class ConstantConditionSimTest {
     void equalLossOnAllLinksSettles(long seed) {
         var cluster = start(seed, 10_000);
         double loss = new Dice(seed, "loss").oneOf(List.of(0.01, 0.02, 0.04));
-        cluster.machines().forEach(from -> cluster.machines()
-                .forEach(to -> cluster.network().losePackets(from.name(), to.name(), loss)));
+        cluster.machines()
+                .forEach(from ->
+                        cluster.machines().forEach(to -> cluster.network().losePackets(from.name(), to.name(), loss)));
         assertLeaseExpires(cluster, 300, () -> {});
         assertThat(transfers(cluster)).isLessThanOrEqualTo(8);
     }

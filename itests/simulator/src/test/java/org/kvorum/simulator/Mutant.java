@@ -1017,15 +1017,16 @@ enum Mutant implements Sabotage {
     REPAIR_WITHOUT_A_MAJORITY(repairs(Fault.MISPLACED_DISKS).and(Scenario.PRE_VOTE, true)) {
         @Override
         public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
-            return opening(repairs, (settings, parts, tools, metrics) -> answers(
-                            repairs, (method, response) -> switch (method) {
+            return opening(
+                    repairs,
+                    (settings, parts, tools, metrics) -> answers(repairs, (method, response) -> switch (method) {
                                 case "downgradeEnabled" -> CompletableFuture.completedFuture(false);
                                 case "members" ->
                                     response.thenApply(list ->
                                             withOneVoter((PeerClient.MemberList) list, settings.get(Setting.NAME)));
                                 default -> response;
                             })
-                    .open(settings.with(Setting.MAX_LEARNERS, 3L), parts, tools, metrics));
+                            .open(settings.with(Setting.MAX_LEARNERS, 3L), parts, tools, metrics));
         }
 
         private PeerClient.MemberList withOneVoter(PeerClient.MemberList list, String own) {

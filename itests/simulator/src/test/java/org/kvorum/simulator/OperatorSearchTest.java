@@ -132,8 +132,9 @@ final class OperatorSearchTest {
 
     @Test
     void noTwoActionsOnDisksDoHarm() {
-        var onDisks = search.all(3).filter(sequence -> sequence.stream()
-                .allMatch(action -> action.matches("(bootstrap|write|earlier|empty|other|restored) .*")));
+        var onDisks = search.all(3)
+                .filter(sequence -> sequence.stream()
+                        .allMatch(action -> action.matches("(bootstrap|write|earlier|empty|other|restored) .*")));
         assertThat(failures(Stream.concat(
                         onDisks.filter(sequence -> Sample.has(sequence, 35)),
                         search.random(1, 10).limit(20 / Sample.EVERY))))

@@ -53,10 +53,12 @@ final class OperatorSimTest {
         var ids = new Sabotage() {
             @Override
             public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
-                return Mutant.recoveries(repairs, (idle, repair) -> repair.recover(idle)
-                        .thenApply(how -> computedIds && how instanceof RecoveryOutcome.Bootstrap found
-                                ? new RecoveryOutcome.Bootstrap(found.term(), sameId)
-                                : how));
+                return Mutant.recoveries(
+                        repairs,
+                        (idle, repair) -> repair.recover(idle)
+                                .thenApply(how -> computedIds && how instanceof RecoveryOutcome.Bootstrap found
+                                        ? new RecoveryOutcome.Bootstrap(found.term(), sameId)
+                                        : how));
             }
         };
         cluster = new ScriptedCluster(SCENARIO, ids);

@@ -192,8 +192,9 @@ final class RepairSimTest {
                 .findFirst()
                 .orElseThrow();
         followers.remove(voter);
-        cluster.machines().forEach(each -> cluster.network()
-                .cut(each.name(), followers.get(0).name()));
+        cluster.machines()
+                .forEach(each ->
+                        cluster.network().cut(each.name(), followers.get(0).name()));
         cluster.runFor(Duration.ofSeconds(3));
         unstarted.add(voter.lastId());
 

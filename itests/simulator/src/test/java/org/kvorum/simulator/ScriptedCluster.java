@@ -126,8 +126,9 @@ final class ScriptedCluster {
     }
 
     List<KvorumMember> members() {
-        machines.stream().filter(Machine::isRunning).forEach(machine -> assertThat(machine.bury())
-                .isEmpty());
+        machines.stream()
+                .filter(Machine::isRunning)
+                .forEach(machine -> assertThat(machine.bury()).isEmpty());
         machines.forEach(Machine::hasNewMember);
         assertThat(run.violations())
                 .filteredOn(violation -> violation.checker().equals("no harm"))

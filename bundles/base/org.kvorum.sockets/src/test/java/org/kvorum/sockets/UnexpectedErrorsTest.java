@@ -91,8 +91,9 @@ final class UnexpectedErrorsTest {
         };
         var channel = new EmbeddedChannel(encoder, FailedWrites.INSTANCE);
         var unused = channel.writeAndFlush("answer");
-        assertThat(logged).singleElement().satisfies(failure -> assertThat(failure)
-                .hasCause(defect));
+        assertThat(logged)
+                .singleElement()
+                .satisfies(failure -> assertThat(failure).hasCause(defect));
         assertThat(channel.isOpen()).isFalse();
     }
 

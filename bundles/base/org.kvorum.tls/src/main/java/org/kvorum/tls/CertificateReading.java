@@ -88,8 +88,9 @@ final class CertificateReading extends Provider {
         }
 
         private static boolean isInHandshake() {
-            return StackWalker.getInstance().walk(frames -> frames.limit(6)
-                    .anyMatch(frame -> frame.getClassName().startsWith("sun.security.ssl.CertificateMessage")));
+            return StackWalker.getInstance()
+                    .walk(frames -> frames.limit(6)
+                            .anyMatch(frame -> frame.getClassName().startsWith("sun.security.ssl.CertificateMessage")));
         }
 
         @Override

@@ -118,9 +118,10 @@ public final class Pem {
             var line = lines.get(i);
             if (line.startsWith(END)) {
                 if (begin >= 0 && isWellFormed(lines.subList(begin, i + 1))) {
-                    lines.subList(begin, i + 1).forEach(part -> wellFormed
-                            .append(part.replace("\r", "").strip())
-                            .append('\n'));
+                    lines.subList(begin, i + 1)
+                            .forEach(part -> wellFormed
+                                    .append(part.replace("\r", "").strip())
+                                    .append('\n'));
                 }
                 begin = -1;
             } else if (line.contains(BEGIN)) {

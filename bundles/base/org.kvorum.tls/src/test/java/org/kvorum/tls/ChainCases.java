@@ -278,22 +278,26 @@ final class ChainCases {
                 "SHA224withECDSA",
                 "SHA384withECDSA",
                 "SHA512withECDSA")) {
-            add("signed with " + name, root -> root.key(name.endsWith("ECDSA") ? "secp256r1" : RSA)
-                    .leaf()
-                    .signedWith(name));
+            add(
+                    "signed with " + name,
+                    root -> root.key(name.endsWith("ECDSA") ? "secp256r1" : RSA)
+                            .leaf()
+                            .signedWith(name));
         }
     }
 
     private void subjects() {
         leaf("no subject", draft -> draft.subject(sequence()));
         leaf("no subject, no names", draft -> draft.subject(sequence()).without(Draft.NAMES));
-        leaf("no subject, critical names", draft -> draft.subject(sequence())
-                .critical(Draft.NAMES, Draft.generalNames("ip:127.0.0.1")));
+        leaf(
+                "no subject, critical names",
+                draft -> draft.subject(sequence()).critical(Draft.NAMES, Draft.generalNames("ip:127.0.0.1")));
         add("root: no subject", root -> root.subject(sequence()).leaf());
         leaf("no common name", draft -> draft.subject(Draft.name("2.5.4.10", new DERUTF8String("o"))));
         for (var host : List.of("localhost", "127.0.0.1", Verdicts.ALLOWED_HOST)) {
-            leaf("only the common name " + host, draft -> draft.without(Draft.NAMES)
-                    .subject(Draft.name(Draft.CN, new DERUTF8String(host))));
+            leaf(
+                    "only the common name " + host,
+                    draft -> draft.without(Draft.NAMES).subject(Draft.name(Draft.CN, new DERUTF8String(host))));
         }
         for (var hex : List.of(
                 "130161",
@@ -406,14 +410,16 @@ final class ChainCases {
                 "dir:other dns:a")) {
             var words = pair.split(" ", -1);
             for (int side : new int[] {0, 1}) {
-                add((side == 0 ? "permitted " : "excluded ") + words[0] + " for " + words[1], root -> root.critical(
-                                CONSTRAINTS, constraint(side, words[0]))
-                        .leaf()
-                        .names("ip:127.0.0.1", words[1]));
+                add(
+                        (side == 0 ? "permitted " : "excluded ") + words[0] + " for " + words[1],
+                        root -> root.critical(CONSTRAINTS, constraint(side, words[0]))
+                                .leaf()
+                                .names("ip:127.0.0.1", words[1]));
             }
         }
-        add("permitted dir:other, not critical", root -> root.with(CONSTRAINTS, constraint(0, "dir:other"))
-                .leaf());
+        add(
+                "permitted dir:other, not critical",
+                root -> root.with(CONSTRAINTS, constraint(0, "dir:other")).leaf());
         three("intermediate permits other hosts", three -> three.middle.with(CONSTRAINTS, constraint(0, "dns:b.test")));
         three("root excludes the name of the intermediate", three -> {
             three.root.with(CONSTRAINTS, constraint(1, "dns:b.test"));
@@ -455,14 +461,16 @@ final class ChainCases {
         three(
                 "mapping to any policy",
                 three -> three.middle.with(POLICIES, policy("1.2.3")).with(MAPPINGS, sequence(oids("1.2.3", ANY))));
-        add("mapping inhibited", root -> root.authority("upper")
-                .with(POLICIES, policy(ANY))
-                .with(POLICY_LIMITS, value("3006800100810100"))
-                .authority("middle")
-                .with(POLICIES, policy("1.2.3"))
-                .with(MAPPINGS, sequence(oids("1.2.3", "1.2.4")))
-                .leaf()
-                .with(POLICIES, policy("1.2.4")));
+        add(
+                "mapping inhibited",
+                root -> root.authority("upper")
+                        .with(POLICIES, policy(ANY))
+                        .with(POLICY_LIMITS, value("3006800100810100"))
+                        .authority("middle")
+                        .with(POLICIES, policy("1.2.3"))
+                        .with(MAPPINGS, sequence(oids("1.2.3", "1.2.4")))
+                        .leaf()
+                        .with(POLICIES, policy("1.2.4")));
         leaf("policy twice", draft -> draft.with(POLICIES, sequence(oids("1.2.3"), oids("1.2.3"))));
         leaf(
                 "critical policy with a qualifier",

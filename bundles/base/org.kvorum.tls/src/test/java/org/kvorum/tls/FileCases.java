@@ -62,8 +62,9 @@ final class FileCases {
         all.put("before a block of nonsense", text -> text + TestCertificates.pem("NONSENSE", new byte[] {1}));
         all.put("label with X509", text -> text.replaceAll("(BEGIN|END) ", "$1 X509 "));
         all.put("label with TRUSTED", text -> text.replaceAll("(BEGIN|END) ", "$1 TRUSTED "));
-        all.put("label in lower case", text -> text.replace("CERTIFICATE", "certificate")
-                .replace("PRIVATE KEY", "private key"));
+        all.put(
+                "label in lower case",
+                text -> text.replace("CERTIFICATE", "certificate").replace("PRIVATE KEY", "private key"));
         return all;
     }
 

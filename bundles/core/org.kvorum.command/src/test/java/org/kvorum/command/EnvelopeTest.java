@@ -184,9 +184,10 @@ class EnvelopeTest {
             }
         });
 
-        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> assertThat(
-                        TxnRequest.decode(message.toBytes()).success())
-                .containsExactly(new RequestOp.Put(large)));
+        assertTimeoutPreemptively(
+                Duration.ofMinutes(1),
+                () -> assertThat(TxnRequest.decode(message.toBytes()).success())
+                        .containsExactly(new RequestOp.Put(large)));
     }
 
     @Test

@@ -162,9 +162,11 @@ public final class RaftCodec {
 
     static void writeSnapshot(WireWriter out, Snapshot snapshot) {
         out.bytes(1, snapshot.data())
-                .message(2, metadata -> metadata.message(1, state -> writeConfState(state, snapshot.confState()))
-                        .varintPresent(2, snapshot.index())
-                        .varintPresent(3, snapshot.term()));
+                .message(
+                        2,
+                        metadata -> metadata.message(1, state -> writeConfState(state, snapshot.confState()))
+                                .varintPresent(2, snapshot.index())
+                                .varintPresent(3, snapshot.term()));
     }
 
     private static void writeConfState(WireWriter out, ConfState state) {

@@ -163,8 +163,10 @@ class RaftLogTest {
         var small = new Node(Node.config(), 1).log;
         small.append(entry(5, 5));
         List<Long> read = new ArrayList<>();
-        small.lend(lent[0].index(), List.of(lent), () -> small.entries(2, 6, 99)
-                .forEach(entry -> read.add(entry.index())));
+        small.lend(
+                lent[0].index(),
+                List.of(lent),
+                () -> small.entries(2, 6, 99).forEach(entry -> read.add(entry.index())));
         assertThat(small.fetch(2)).isFalse();
         return read;
     }

@@ -166,8 +166,9 @@ class ReplicationTest {
         var peer = Objects.requireNonNull(node.raft.status().peers().get(2L));
         var result =
                 new StringBuilder(peer.mode() + " " + peer.match() + " " + peer.next() + " " + peer.inflightMessages());
-        sent.stream().filter(message -> message.to() == 2).forEach(message -> result.append(' ')
-                .append(show(message)));
+        sent.stream()
+                .filter(message -> message.to() == 2)
+                .forEach(message -> result.append(' ').append(show(message)));
         return result.toString();
     }
 

@@ -89,10 +89,11 @@ public final class MemberConfigurations implements ManagedServiceFactory {
     private void apply(String pid, String name, Map<String, String> given) {
         var member = known.get(pid);
         if (member == null && !members.names().contains(name)) {
-            members.define(given).forEach(notice -> LOG.atInfo()
-                    .addKeyValue("member", name)
-                    .addKeyValue("notice", notice.message())
-                    .log("settings"));
+            members.define(given)
+                    .forEach(notice -> LOG.atInfo()
+                            .addKeyValue("member", name)
+                            .addKeyValue("notice", notice.message())
+                            .log("settings"));
             known.put(pid, new Member(name, true));
             LOG.atInfo().addKeyValue("member", name).log("member defined");
             return;

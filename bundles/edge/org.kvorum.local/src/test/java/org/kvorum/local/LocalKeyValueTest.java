@@ -128,9 +128,10 @@ final class LocalKeyValueTest {
         assertThat(third.succeeded()).isTrue();
         assertThat(third.revision()).isEqualTo(first.revision() + 1);
         assertThat(third.results().get(0))
-                .isInstanceOfSatisfying(org.kvorum.api.client.TxnResult.class, inner -> assertThat(
-                                ((DeleteResult) inner.results().get(0)).deleted())
-                        .isEqualTo(1));
+                .isInstanceOfSatisfying(
+                        org.kvorum.api.client.TxnResult.class,
+                        inner -> assertThat(((DeleteResult) inner.results().get(0)).deleted())
+                                .isEqualTo(1));
         assertThat(kv.txn(nested).join().succeeded()).isFalse();
     }
 

@@ -87,9 +87,12 @@ final class LocalClient {
 
     /** Writes a response header as field 1. */
     WireWriter header(long revision) {
-        return new WireWriter(64).message(1, out -> out.varint(1, member.clusterId())
-                .varint(2, member.memberId())
-                .varint(3, revision)
-                .varint(4, member.term()));
+        return new WireWriter(64)
+                .message(
+                        1,
+                        out -> out.varint(1, member.clusterId())
+                                .varint(2, member.memberId())
+                                .varint(3, revision)
+                                .varint(4, member.term()));
     }
 }

@@ -110,8 +110,9 @@ final class HealthAgreementTest {
                 .doesNotHaveDuplicates()
                 .contains("kvorum linearizable_read m1", "kvorum linearizable_read m2");
         registrations.removeMember(fixture.member);
-        assertThat(registered).hasSize(4).allSatisfy(each -> assertThat(each.properties())
-                .containsEntry(KvorumMember.NAME, "m2"));
+        assertThat(registered)
+                .hasSize(4)
+                .allSatisfy(each -> assertThat(each.properties()).containsEntry(KvorumMember.NAME, "m2"));
     }
 
     private void raise(int alarm) {
@@ -186,8 +187,8 @@ final class HealthAgreementTest {
     }
 
     private static <T> T proxy(Class<T> type, Behaviour behaviour) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     var result = behaviour.call(method.getName(), arguments);
                     return method.getReturnType() == void.class ? null : result;
                 }));

@@ -264,8 +264,9 @@ final class HttpEdgeTest {
 
             assertThat(lines.readLine()).contains("\"events\":[{\"kv\":{\"key\":\"YQ==\"");
         }
-        Await.every(1).untilAsserted(() -> assertThat(fixture.member.hub().openStreams())
-                .isZero());
+        Await.every(1)
+                .untilAsserted(
+                        () -> assertThat(fixture.member.hub().openStreams()).isZero());
     }
 
     @Test
@@ -326,8 +327,8 @@ final class HttpEdgeTest {
 
             @Override
             public java.util.List<RpcMethod> methods() {
-                return java.util.List.of(
-                        new RpcMethod.Bidirectional("Watch", MethodAccess.EVERYBODY, (context, responses) -> {
+                return java.util.List.of(new RpcMethod.Bidirectional(
+                        "Watch", MethodAccess.EVERYBODY, (context, responses) -> {
                             fixture.member.leadBy(0);
                             Await.every(1).until(context::isCancelled);
                             return new RequestStream() {

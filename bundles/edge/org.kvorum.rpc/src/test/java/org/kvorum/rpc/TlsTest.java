@@ -147,8 +147,10 @@ final class TlsTest {
         var body = BodyPublishers.ofString("{\"key\":\"YQ==\"}");
         try (var edge = serve(Map.of())) {
             for (var version : HttpClient.Version.values()) {
-                var read = send(edge.port, "/v3/kv/range", request -> request.version(version)
-                        .POST(body));
+                var read = send(
+                        edge.port,
+                        "/v3/kv/range",
+                        request -> request.version(version).POST(body));
                 assertThat(read.version()).isEqualTo(version);
                 assertThat(read.body()).startsWith("{\"header\":");
                 assertThat(read.headers().firstValue("date")).isPresent();

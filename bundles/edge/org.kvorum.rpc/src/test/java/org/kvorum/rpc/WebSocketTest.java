@@ -68,8 +68,9 @@ final class WebSocketTest {
         assertThat(frames.take()).contains("\"watch_id\":\"5\"").contains("\"key\":\"Yg==\"");
         socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
         assertThat(frames.take()).isEqualTo("closed 1000");
-        Await.every(1).untilAsserted(() -> assertThat(fixture.member.hub().openStreams())
-                .isZero());
+        Await.every(1)
+                .untilAsserted(
+                        () -> assertThat(fixture.member.hub().openStreams()).isZero());
     }
 
     @Test
@@ -143,9 +144,10 @@ final class WebSocketTest {
                             client.newWebSocketBuilder().buildAsync(uri, frames).join())
                     .isInstanceOf(CompletionException.class)
                     .cause()
-                    .isInstanceOfSatisfying(WebSocketHandshakeException.class, refusal -> assertThat(
-                                    refusal.getResponse().statusCode())
-                            .isEqualTo(421));
+                    .isInstanceOfSatisfying(
+                            WebSocketHandshakeException.class,
+                            refusal -> assertThat(refusal.getResponse().statusCode())
+                                    .isEqualTo(421));
         }
     }
 

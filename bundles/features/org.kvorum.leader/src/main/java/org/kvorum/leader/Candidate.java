@@ -70,19 +70,16 @@ final class Candidate {
     State step(Facts observed, String detail, long now) {
         changedAt = observed.equals(facts) ? changedAt : now;
         facts = observed;
-        var next =
-                switch (state) {
-                    case STANDBY ->
-                        facts.demand() == Demand.CLOSE
-                                ? State.CLOSED
-                                : facts.singletons() != Readiness.BLOCKED && now - retryAt >= 0
-                                        ? State.CANDIDATE
-                                        : state;
-                    case CANDIDATE -> campaign(detail, now);
-                    case STARTING, LEADER -> lead(detail, now);
-                    case STOPPING -> facts.busy() ? state : State.STANDBY;
-                    case CLOSED -> state;
-                };
+        var next = switch (state) {
+            case STANDBY ->
+                facts.demand() == Demand.CLOSE
+                        ? State.CLOSED
+                        : facts.singletons() != Readiness.BLOCKED && now - retryAt >= 0 ? State.CANDIDATE : state;
+            case CANDIDATE -> campaign(detail, now);
+            case STARTING, LEADER -> lead(detail, now);
+            case STOPPING -> facts.busy() ? state : State.STANDBY;
+            case CLOSED -> state;
+        };
         changedAt = next == state ? changedAt : now;
         state = next;
         boolean stable = (state == State.CANDIDATE || state == State.LEADER) && now - changedAt >= BACKOFF_MAX;

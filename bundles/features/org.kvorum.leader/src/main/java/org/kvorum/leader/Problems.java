@@ -24,10 +24,12 @@ final class Problems implements ProblemSource {
     }
 
     void set(List<String> problems) {
-        problems.stream().filter(each -> !current.contains(each)).forEach(each -> LOG.atWarn()
-                .addKeyValue("service", name)
-                .addKeyValue("problem", each)
-                .log("a cluster service has a problem"));
+        problems.stream()
+                .filter(each -> !current.contains(each))
+                .forEach(each -> LOG.atWarn()
+                        .addKeyValue("service", name)
+                        .addKeyValue("problem", each)
+                        .log("a cluster service has a problem"));
         current = List.copyOf(problems);
     }
 

@@ -111,14 +111,12 @@ final class Singletons {
         boolean blocked = Stream.of(type.references)
                 .filter(each -> missing(component).contains(each.name))
                 .anyMatch(each -> !isCondition(each, component.properties) && !provided.contains(each.interfaceName));
-        var readiness =
-                switch (component.state) {
-                    case ComponentConfigurationDTO.ACTIVE -> Readiness.RUNNING;
-                    case ComponentConfigurationDTO.SATISFIED ->
-                        type.immediate ? Readiness.ACTIVATING : Readiness.RUNNING;
-                    case ComponentConfigurationDTO.FAILED_ACTIVATION -> Readiness.FAILED;
-                    default -> blocked ? Readiness.BLOCKED : Readiness.WAITING;
-                };
+        var readiness = switch (component.state) {
+            case ComponentConfigurationDTO.ACTIVE -> Readiness.RUNNING;
+            case ComponentConfigurationDTO.SATISFIED -> type.immediate ? Readiness.ACTIVATING : Readiness.RUNNING;
+            case ComponentConfigurationDTO.FAILED_ACTIVATION -> Readiness.FAILED;
+            default -> blocked ? Readiness.BLOCKED : Readiness.WAITING;
+        };
         var detail = "The component " + type.name + " does not run in this framework: " + reason(component) + ".";
         return new Finding(readiness, readiness == Readiness.RUNNING ? "" : detail);
     }

@@ -96,9 +96,13 @@ public final class EndpointDiscovery {
                 EndpointEventListener.class,
                 publisher,
                 FrameworkUtil.asDictionary(Map.of(EndpointEventListener.ENDPOINT_LISTENER_SCOPE, scope)));
-        cache = RecipeSupervisor.follow(client, config.prefix(), this::changed, error -> LOG.atWarn()
-                .addKeyValue("error", error.getMessage())
-                .log("cannot read the remote endpoints; retrying"));
+        cache = RecipeSupervisor.follow(
+                client,
+                config.prefix(),
+                this::changed,
+                error -> LOG.atWarn()
+                        .addKeyValue("error", error.getMessage())
+                        .log("cannot read the remote endpoints; retrying"));
     }
 
     private void changed(List<KvEntry> entries) {

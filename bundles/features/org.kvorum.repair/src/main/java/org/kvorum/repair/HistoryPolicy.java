@@ -87,8 +87,9 @@ final class HistoryPolicy {
         if (others.isEmpty()
                 || ids.size() < logs.size()
                 || !ids.containsAll(voters)
-                || !logs.stream().allMatch(log -> logs.stream()
-                        .allMatch(other -> other.isBehind(log) || contains(other, log)))) {
+                || !logs.stream()
+                        .allMatch(
+                                log -> logs.stream().allMatch(other -> other.isBehind(log) || contains(other, log)))) {
             return false;
         }
         others.keySet().removeIf(log -> !voters.contains(log.memberId()));

@@ -107,12 +107,14 @@ final class PeerPoller {
                     }
                 });
         var errors = new ConcurrentHashMap<List<String>, Throwable>();
-        return PeerQueries.of(addresses, urls -> PeerObservation.ask(member.peers(), urls, TIMEOUT, true)
-                        .thenApply(Optional::of)
-                        .exceptionally(error -> {
-                            errors.put(urls, Futures.unwrap(error));
-                            return Optional.empty();
-                        }))
+        return PeerQueries.of(
+                        addresses,
+                        urls -> PeerObservation.ask(member.peers(), urls, TIMEOUT, true)
+                                .thenApply(Optional::of)
+                                .exceptionally(error -> {
+                                    errors.put(urls, Futures.unwrap(error));
+                                    return Optional.empty();
+                                }))
                 .thenApplyAsync(
                         responses -> {
                             failures = errors;

@@ -242,10 +242,12 @@ final class Supervisor {
     /** Does not delay the round: a member that does not respond must not delay the tasks. */
     private void ask(MemberInfo other) {
         if (asked.add(other.id())) {
-            var unused = PeerQueries.of(List.of(other), one -> supervised
-                            .peers()
-                            .inspect(one.peerUrls(), TIMEOUT)
-                            .thenApply(Inspection::report))
+            var unused = PeerQueries.of(
+                            List.of(other),
+                            one -> supervised
+                                    .peers()
+                                    .inspect(one.peerUrls(), TIMEOUT)
+                                    .thenApply(Inspection::report))
                     .thenAcceptAsync(
                             responses -> {
                                 asked.remove(other.id());

@@ -71,8 +71,10 @@ final class RecoveryPolicyTest {
         phase = new Phase.Claiming();
         assertThat(decide()).isInstanceOf(RecoveryStep.Compare.class);
         agreeing = Set.of(1L, 2L);
-        assertThat(decide()).isInstanceOfSatisfying(RecoveryStep.Leave.class, leave -> assertThat(leave.old())
-                .isEqualTo(voter(3)));
+        assertThat(decide())
+                .isInstanceOfSatisfying(
+                        RecoveryStep.Leave.class,
+                        leave -> assertThat(leave.old()).isEqualTo(voter(3)));
     }
 
     @Test
@@ -133,8 +135,10 @@ final class RecoveryPolicyTest {
         replacements.put(3L, new Replacement(true, 3, NOW));
         phase = new Phase.Waiting();
         now = NOW.plusSeconds(14);
-        assertThat(decide()).isInstanceOfSatisfying(RecoveryStep.Wait.class, wait -> assertThat(wait.state())
-                .isEqualTo(State.BACKOFF));
+        assertThat(decide())
+                .isInstanceOfSatisfying(
+                        RecoveryStep.Wait.class,
+                        wait -> assertThat(wait.state()).isEqualTo(State.BACKOFF));
         now = NOW.plusSeconds(15);
         assertThat(decide()).isInstanceOf(RecoveryStep.Claim.class);
     }
@@ -385,8 +389,10 @@ final class RecoveryPolicyTest {
     }
 
     private void assertWaits(String reason) {
-        assertThat(decide()).isInstanceOfSatisfying(RecoveryStep.Wait.class, wait -> assertThat(wait.reason())
-                .contains(reason));
+        assertThat(decide())
+                .isInstanceOfSatisfying(
+                        RecoveryStep.Wait.class,
+                        wait -> assertThat(wait.reason()).contains(reason));
     }
 
     private RecoveryStep decide() {

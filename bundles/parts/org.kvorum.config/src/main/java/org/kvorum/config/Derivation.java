@@ -65,8 +65,10 @@ final class Derivation {
         advertise(LISTEN_CLIENT_URLS, ADVERTISE_CLIENT_URLS, host);
         var name = isEmpty(NAME) ? NAME.byDefault() : settings.get(NAME);
         // The scheme is in lower case in the advertised URLs, with which these are compared.
-        set(INITIAL_CLUSTER, SCHEME.matcher(initialCluster(name, given)).replaceAll(scheme -> scheme.group()
-                .toLowerCase(Locale.ROOT)));
+        set(
+                INITIAL_CLUSTER,
+                SCHEME.matcher(initialCluster(name, given))
+                        .replaceAll(scheme -> scheme.group().toLowerCase(Locale.ROOT)));
         if (isEmpty(DISCOVERY_MODE)) {
             set(DISCOVERY_MODE, !isEmpty(DISCOVERY_ENDPOINTS) ? "etcd" : isEmpty(DISCOVERY_SRV) ? "static" : "dns");
         }

@@ -103,8 +103,9 @@ class CommandLineTest {
         var file = (CommandLineAction.Run)
                 FakeHost.yamlOutcome("data_dir: d\nproxy: 'off'\npeer-transport-security:\n  certfile: c");
 
-        assertThat(variable.notices()).anyMatch(notice -> "did you mean ETCD_DATA_DIR?"
-                .equals(notice.fields().get("hint")));
+        assertThat(variable.notices())
+                .anyMatch(notice ->
+                        "did you mean ETCD_DATA_DIR?".equals(notice.fields().get("hint")));
         assertThat(file.notices())
                 .filteredOn(notice -> notice.fields().containsKey("key"))
                 .map(notice -> notice.fields().get("hint"))

@@ -23,9 +23,14 @@ final class LineLog {
     private final RepeatedWarnings repeated;
 
     LineLog(LogLevel level, LineFormat format, List<LogOutput> outputs, InstantSource clock) {
-        this(level, format, outputs, clock, task -> CompletableFuture.delayedExecutor(
-                        RepeatedWarnings.INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(task));
+        this(
+                level,
+                format,
+                outputs,
+                clock,
+                task -> CompletableFuture.delayedExecutor(
+                                RepeatedWarnings.INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(task));
     }
 
     LineLog(LogLevel level, LineFormat format, List<LogOutput> outputs, InstantSource clock, Executor afterInterval) {

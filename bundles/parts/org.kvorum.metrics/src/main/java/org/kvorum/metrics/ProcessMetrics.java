@@ -73,12 +73,20 @@ final class ProcessMetrics {
                 () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0);
         var memory = ManagementFactory.getMemoryMXBean();
         var help = "Used bytes of a given JVM memory area.";
-        metrics.gauge("jvm_memory_used_bytes", help, List.of("area", "heap"), () -> memory.getHeapMemoryUsage()
-                .getUsed());
-        metrics.gauge("jvm_memory_used_bytes", help, List.of("area", "nonheap"), () -> memory.getNonHeapMemoryUsage()
-                .getUsed());
-        gauge("jvm_threads_current", "Current thread count of a JVM.", () -> ManagementFactory.getThreadMXBean()
-                .getThreadCount());
+        metrics.gauge(
+                "jvm_memory_used_bytes",
+                help,
+                List.of("area", "heap"),
+                () -> memory.getHeapMemoryUsage().getUsed());
+        metrics.gauge(
+                "jvm_memory_used_bytes",
+                help,
+                List.of("area", "nonheap"),
+                () -> memory.getNonHeapMemoryUsage().getUsed());
+        gauge(
+                "jvm_threads_current",
+                "Current thread count of a JVM.",
+                () -> ManagementFactory.getThreadMXBean().getThreadCount());
         gauge(
                 "jvm_classes_currently_loaded",
                 "The number of classes that are currently loaded in the JVM.",
@@ -113,15 +121,19 @@ final class ProcessMetrics {
                 Runtime.getRuntime()::availableProcessors);
         for (var name :
                 List.of("go_memstats_alloc_bytes", "go_memstats_heap_alloc_bytes", "go_memstats_heap_inuse_bytes")) {
-            gauge(name, "Bytes of JVM heap in use, including garbage.", () -> memory.getHeapMemoryUsage()
-                    .getUsed());
+            gauge(
+                    name,
+                    "Bytes of JVM heap in use, including garbage.",
+                    () -> memory.getHeapMemoryUsage().getUsed());
         }
         counter(
                 "go_memstats_alloc_bytes_total",
                 "Total bytes of heap allocated by live JVM threads.",
                 ProcessMetrics::allocatedBytes);
-        gauge("go_memstats_heap_sys_bytes", "Bytes of heap committed by the JVM.", () -> memory.getHeapMemoryUsage()
-                .getCommitted());
+        gauge(
+                "go_memstats_heap_sys_bytes",
+                "Bytes of heap committed by the JVM.",
+                () -> memory.getHeapMemoryUsage().getCommitted());
         gauge(
                 "go_memstats_sys_bytes",
                 "Bytes of heap and non-heap memory committed by the JVM.",

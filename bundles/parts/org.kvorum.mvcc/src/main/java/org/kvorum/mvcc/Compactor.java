@@ -151,7 +151,9 @@ final class Compactor {
         Pass(Job job) {
             this.job = job;
             this.hasher = new RecordHasher(
-                    job.previous, job.revision, () -> !published.get().root().walk(null, null, false, entry -> {
+                    job.previous,
+                    job.revision,
+                    () -> !published.get().root().walk(null, null, false, entry -> {
                         var newest = entry.newest(job.revision);
                         return newest == null || !stays(entry, newest);
                     }));

@@ -224,14 +224,13 @@ final class RangeReads {
             return Arrays.asList(entries.subList(0, count).toArray(new KeyEntry[0]));
         }
         var rows = new RowsAt(entries, kept);
-        var ascending =
-                switch (request.sortTarget()) {
-                    case BY_VERSION -> byNumber(rows, KeyState::version);
-                    case BY_CREATE -> byNumber(rows, KeyState::create);
-                    case BY_MOD -> byNumber(rows, KeyState::mod);
-                    case BY_VALUE -> byValue(rows, kept);
-                    default -> byNumber(rows, row -> 0);
-                };
+        var ascending = switch (request.sortTarget()) {
+            case BY_VERSION -> byNumber(rows, KeyState::version);
+            case BY_CREATE -> byNumber(rows, KeyState::create);
+            case BY_MOD -> byNumber(rows, KeyState::mod);
+            case BY_VALUE -> byValue(rows, kept);
+            default -> byNumber(rows, row -> 0);
+        };
         var order = RowOrder.of(rows.size(), descending ? (one, other) -> ascending.applyAsInt(other, one) : ascending);
         var first = new KeyEntry[count];
         Arrays.setAll(first, i -> entries.get(order[i]));

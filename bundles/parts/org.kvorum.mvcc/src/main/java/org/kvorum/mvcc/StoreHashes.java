@@ -85,7 +85,9 @@ final class StoreHashes {
 
     private static int hash(StoreView view, PublishedState now, long revision) {
         var hasher = new RecordHasher(
-                now.compactRevision(), revision, () -> !now.root().walk(null, null, false, entry -> {
+                now.compactRevision(),
+                revision,
+                () -> !now.root().walk(null, null, false, entry -> {
                     var newest = entry.newest(revision);
                     return newest == null || !entry.keeps(revision, newest);
                 }));

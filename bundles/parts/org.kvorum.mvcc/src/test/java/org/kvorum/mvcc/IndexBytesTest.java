@@ -149,9 +149,10 @@ final class IndexBytesTest {
             kept.add(bench.store.range(Bench.rangeOf("k", "l")));
         }
         assertThat((double) (liveBytes() - before) / keys / responses).isBetween(4.0, 16.0);
-        assertThat(kept).allSatisfy(rows -> assertThat(((RangeResult.Rows) rows).kvs())
-                .isInstanceOf(StoredPairs.class)
-                .hasSize(keys));
+        assertThat(kept)
+                .allSatisfy(rows -> assertThat(((RangeResult.Rows) rows).kvs())
+                        .isInstanceOf(StoredPairs.class)
+                        .hasSize(keys));
     }
 
     @Test

@@ -231,15 +231,14 @@ final class Model {
     }
 
     private static boolean holds(Compare guard, KeyValue kv) {
-        int order =
-                switch (guard.target()) {
-                    case 0 -> Long.compare(kv.version(), guard.unionField() == 4 ? guard.number() : 0);
-                    case 1 -> Long.compare(kv.createRevision(), guard.unionField() == 5 ? guard.number() : 0);
-                    case 2 -> Long.compare(kv.modRevision(), guard.unionField() == 6 ? guard.number() : 0);
-                    case 3 -> kv.value().compareTo(guard.unionField() == 7 ? guard.value() : Bytes.EMPTY);
-                    case 4 -> Long.compare(kv.lease(), guard.unionField() == 8 ? guard.number() : 0);
-                    default -> 0;
-                };
+        int order = switch (guard.target()) {
+            case 0 -> Long.compare(kv.version(), guard.unionField() == 4 ? guard.number() : 0);
+            case 1 -> Long.compare(kv.createRevision(), guard.unionField() == 5 ? guard.number() : 0);
+            case 2 -> Long.compare(kv.modRevision(), guard.unionField() == 6 ? guard.number() : 0);
+            case 3 -> kv.value().compareTo(guard.unionField() == 7 ? guard.value() : Bytes.EMPTY);
+            case 4 -> Long.compare(kv.lease(), guard.unionField() == 8 ? guard.number() : 0);
+            default -> 0;
+        };
         return switch (guard.result()) {
             case 0 -> order == 0;
             case 1 -> order > 0;

@@ -494,12 +494,14 @@ public final class BufferedBackend implements Backend {
         } finally {
             engineLock.unlock();
         }
-        var timer = commitLoop.schedule(READERS_WAIT, () -> (begun && !readers.isDone() ? done : readers)
-                .completeExceptionally(new StorageException(
-                        "the database was not defragmented: a reader, such as a backup or a snapshot for another member, has held an older state of it for "
-                                + READERS_WAIT.toSeconds() + " s; "
-                                + (begun ? "the defragmentation continues" : "try again")
-                                + " when the reader has finished")));
+        var timer = commitLoop.schedule(
+                READERS_WAIT,
+                () -> (begun && !readers.isDone() ? done : readers)
+                        .completeExceptionally(new StorageException(
+                                "the database was not defragmented: a reader, such as a backup or a snapshot for another member, has held an older state of it for "
+                                        + READERS_WAIT.toSeconds() + " s; "
+                                        + (begun ? "the defragmentation continues" : "try again")
+                                        + " when the reader has finished")));
         var unused = readers.whenComplete((closed, timeout) -> commitLoop.execute(() -> {
             timer.cancel();
             reclaimAfterReaders(done, timeout);

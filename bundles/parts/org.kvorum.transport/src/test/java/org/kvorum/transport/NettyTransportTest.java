@@ -89,10 +89,12 @@ final class NettyTransportTest {
                 var b = Node.patient(0xb, directory)) {
             Node.connect(a, b);
 
-            await("the round-trip time is known", () -> metrics.page(null)
-                    .body()
-                    .toStringUtf8()
-                    .contains("etcd_network_peer_round_trip_time_seconds_count{To=\"b\"} 1"));
+            await(
+                    "the round-trip time is known",
+                    () -> metrics.page(null)
+                            .body()
+                            .toStringUtf8()
+                            .contains("etcd_network_peer_round_trip_time_seconds_count{To=\"b\"} 1"));
         }
     }
 
@@ -329,10 +331,13 @@ final class NettyTransportTest {
             // The POST stays without a response while the streams come up.
             a.transport.updatePeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(a.url()));
-            await("both read a stream", () -> Stream.of(ofA, ofB).allMatch(metrics -> metrics.page(null)
-                    .body()
-                    .toStringUtf8()
-                    .contains("etcd_network_peer_received_bytes_total{")));
+            await(
+                    "both read a stream",
+                    () -> Stream.of(ofA, ofB)
+                            .allMatch(metrics -> metrics.page(null)
+                                    .body()
+                                    .toStringUtf8()
+                                    .contains("etcd_network_peer_received_bytes_total{")));
             var since = a.transport.activeSinceNanos(b.id);
 
             connection.close();

@@ -79,10 +79,12 @@ final class TlsTest {
             // The second request may have come before the first connection was open.
             assertThat(proxy.accepted()).isLessThanOrEqualTo(2);
             proxy.heal();
-            await("a response", () -> client.version(urls, Duration.ofMinutes(1))
-                    .handle((versions, failure) -> failure == null)
-                    .toCompletableFuture()
-                    .get());
+            await(
+                    "a response",
+                    () -> client.version(urls, Duration.ofMinutes(1))
+                            .handle((versions, failure) -> failure == null)
+                            .toCompletableFuture()
+                            .get());
         }
     }
 

@@ -176,12 +176,11 @@ final class WatchSimTest {
 
             void create() {
                 var from = Bytes.utf8("k" + random.nextInt(keys));
-                var range =
-                        switch (random.nextInt(3)) {
-                            case 0 -> KeyRange.single(from);
-                            case 1 -> KeyRange.prefix(Bytes.utf8("k"));
-                            default -> new KeyRange(from, Bytes.utf8("k" + (2 + random.nextInt(8))));
-                        };
+                var range = switch (random.nextInt(3)) {
+                    case 0 -> KeyRange.single(from);
+                    case 1 -> KeyRange.prefix(Bytes.utf8("k"));
+                    default -> new KeyRange(from, Bytes.utf8("k" + (2 + random.nextInt(8))));
+                };
                 if (range.isEmpty()) {
                     return;
                 }

@@ -37,10 +37,15 @@ final class MemberMetrics {
         showUnused();
         showFeatures(options);
         metrics.gauge(
-                "etcd_server_proposals_committed_total", "The committed Raft index.", NO_LABELS, () -> member.status()
-                        .committedIndex());
-        metrics.gauge("etcd_server_proposals_applied_total", "The applied Raft index.", NO_LABELS, () -> member.status()
-                .appliedIndex());
+                "etcd_server_proposals_committed_total",
+                "The committed Raft index.",
+                NO_LABELS,
+                () -> member.status().committedIndex());
+        metrics.gauge(
+                "etcd_server_proposals_applied_total",
+                "The applied Raft index.",
+                NO_LABELS,
+                () -> member.status().appliedIndex());
         metrics.gauge(
                 "etcd_server_proposals_pending",
                 "Proposals of this member that wait for their result.",
@@ -67,8 +72,11 @@ final class MemberMetrics {
                 NO_LABELS,
                 // Any bundle may read the metrics.
                 () -> Uninterruptible.call(backend::diskBytes));
-        metrics.gauge("etcd_debugging_mvcc_keys_total", "Keys in the key-value store.", NO_LABELS, () -> member.keys()
-                .count());
+        metrics.gauge(
+                "etcd_debugging_mvcc_keys_total",
+                "Keys in the key-value store.",
+                NO_LABELS,
+                () -> member.keys().count());
         metrics.gauge(
                 "etcd_debugging_mvcc_current_revision",
                 "The newest revision of the key-value store.",
@@ -79,14 +87,16 @@ final class MemberMetrics {
                 "The revision up to which the history is compacted.",
                 NO_LABELS,
                 () -> member.keys().compactRevision());
-        metrics.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", NO_LABELS, () -> member.keys()
-                .watches()
-                .counts()
-                .streams());
-        metrics.gauge("etcd_debugging_mvcc_watcher_total", "Watchers on all streams.", NO_LABELS, () -> member.keys()
-                .watches()
-                .counts()
-                .watchers());
+        metrics.gauge(
+                "etcd_debugging_mvcc_watch_stream_total",
+                "Open watch streams.",
+                NO_LABELS,
+                () -> member.keys().watches().counts().streams());
+        metrics.gauge(
+                "etcd_debugging_mvcc_watcher_total",
+                "Watchers on all streams.",
+                NO_LABELS,
+                () -> member.keys().watches().counts().watchers());
         metrics.gauge(
                 "etcd_debugging_mvcc_slow_watcher_total",
                 "Watchers that lag behind the current revision.",
@@ -98,9 +108,10 @@ final class MemberMetrics {
                 NO_LABELS,
                 () -> member.keys().watches().counts().pendingEvents());
         metrics.gauge(
-                "etcd_debugging_auth_revision", "The revision of users and roles.", NO_LABELS, () -> member.users()
-                        .auth()
-                        .revision());
+                "etcd_debugging_auth_revision",
+                "The revision of users and roles.",
+                NO_LABELS,
+                () -> member.users().auth().revision());
     }
 
     private void showConstants() {

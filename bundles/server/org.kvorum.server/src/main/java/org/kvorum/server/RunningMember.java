@@ -138,7 +138,10 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
 
     private AutoCompactor newCompactor(MemberSettings settings) {
         var made = new AutoCompactor(
-                parts.runtime.loops().background(), this::isLeader, keys()::revision, revision -> parts.proposer
+                parts.runtime.loops().background(),
+                this::isLeader,
+                keys()::revision,
+                revision -> parts.proposer
                         .propose(new CompactionRequest(revision, false))
                         .thenApply(done -> true));
         made.start(settings.get(Setting.AUTO_COMPACTION_MODE), settings.get(Setting.AUTO_COMPACTION_RETENTION));

@@ -129,8 +129,11 @@ final class StorageAssembly {
 
         @Override
         public void taken(Snapshot snapshot, long compactIndex) {
-            consensus.snapshotTaken(snapshot, compactIndex, sender::keptFrom, id -> peers.activeSinceNanos(id)
-                    .isPresent());
+            consensus.snapshotTaken(
+                    snapshot,
+                    compactIndex,
+                    sender::keptFrom,
+                    id -> peers.activeSinceNanos(id).isPresent());
         }
     }
 }

@@ -16,8 +16,8 @@ interface Interceptor {
 
     /** Returns the part with this interceptor, which also applies to its results of the given types, at any depth. */
     default <T> T around(Class<T> type, Object part, List<Class<?>> results) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     try {
                         var result = intercept(method.getName(), () -> method.invoke(part, arguments));
                         return result != null && results.contains(method.getReturnType())

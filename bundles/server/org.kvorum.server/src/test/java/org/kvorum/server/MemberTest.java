@@ -455,8 +455,9 @@ class MemberTest {
     private static void assertRefused(ErrorCode error, CompletableFuture<?> future) {
         assertThatThrownBy(() -> get(future))
                 .cause()
-                .isInstanceOfSatisfying(RequestException.class, refused -> assertThat(refused.error())
-                        .isEqualTo(error));
+                .isInstanceOfSatisfying(
+                        RequestException.class,
+                        refused -> assertThat(refused.error()).isEqualTo(error));
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {

@@ -88,9 +88,11 @@ final class LayersTest {
 
     @Test
     void raftUsesNoClockThreadFileOrSocket() {
-        assertThat(Bundle.named("org.kvorum.raft").sources().stream().flatMap(source -> source.packagesUsed().stream()
-                        .filter(used -> IMPURE.stream().anyMatch(banned -> (used + ".").startsWith(banned + ".")))
-                        .map(used -> source.path() + " uses " + used)))
+        assertThat(Bundle.named("org.kvorum.raft").sources().stream()
+                        .flatMap(source -> source.packagesUsed().stream()
+                                .filter(used ->
+                                        IMPURE.stream().anyMatch(banned -> (used + ".").startsWith(banned + ".")))
+                                .map(used -> source.path() + " uses " + used)))
                 .isEmpty();
     }
 
@@ -100,8 +102,9 @@ final class LayersTest {
         var sources = Bundle.named("org.kvorum.http").sources();
         assertThat(sources).isNotEmpty();
         for (var source : sources) {
-            assertThat(source.packagesUsed()).as("%s", source.path()).noneMatch(used -> ofEtcd.stream()
-                    .anyMatch(used::startsWith));
+            assertThat(source.packagesUsed())
+                    .as("%s", source.path())
+                    .noneMatch(used -> ofEtcd.stream().anyMatch(used::startsWith));
             // also in texts and comments
             assertThat(Files.readString(source.path()))
                     .doesNotContainIgnoringCase("etcd")
@@ -155,10 +158,11 @@ final class LayersTest {
     }
 
     private static Stream<String> violations(Bundle bundle) {
-        return bundle.sources().stream().flatMap(source -> source.packagesUsed().stream()
-                .flatMap(used -> target(used).stream())
-                .filter(to -> !LAYERS.allowed(new Use(bundle.name(), to)))
-                .map(to -> source.path() + " uses " + to));
+        return bundle.sources().stream()
+                .flatMap(source -> source.packagesUsed().stream()
+                        .flatMap(used -> target(used).stream())
+                        .filter(to -> !LAYERS.allowed(new Use(bundle.name(), to)))
+                        .map(to -> source.path() + " uses " + to));
     }
 
     /** If no bundle contains the package, return it unchanged, so that the test fails with its name. */

@@ -36,9 +36,10 @@ final class PackagesTest {
     @Test
     void everyPackageIsNullMarked() {
         for (Bundle bundle : BUNDLES) {
-            packages(bundle).forEach((name, files) -> assertThat(packageInfo(files))
-                    .as("package-info of %s", name)
-                    .contains("@NullMarked"));
+            packages(bundle)
+                    .forEach((name, files) -> assertThat(packageInfo(files))
+                            .as("package-info of %s", name)
+                            .contains("@NullMarked"));
         }
     }
 
@@ -64,8 +65,10 @@ final class PackagesTest {
                 .map(source -> source.path().getFileName().toString().replace(".java", ""))
                 .toList();
         assertThat(names).hasSizeGreaterThan(100).doesNotHaveDuplicates();
-        assertThat(names).noneMatch(name -> jdkPackages.stream()
-                .anyMatch(jdk -> ClassLoader.getSystemResource(jdk.replace('.', '/') + "/" + name + ".class") != null));
+        assertThat(names)
+                .noneMatch(name -> jdkPackages.stream()
+                        .anyMatch(jdk ->
+                                ClassLoader.getSystemResource(jdk.replace('.', '/') + "/" + name + ".class") != null));
     }
 
     private static Map<String, List<SourceFile>> packages(Bundle bundle) {

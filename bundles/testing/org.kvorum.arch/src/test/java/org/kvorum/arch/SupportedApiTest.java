@@ -45,10 +45,11 @@ final class SupportedApiTest {
     @Test
     void theSpiIsSmallAndSaysWhoImplementsEachInterface() {
         var sources = Bundle.named("org.kvorum.spi").sources();
-        assertThat(sources).hasSizeBetween(1, 60).allSatisfy(source -> assertThat(
-                        source.code().split("\\binterface \\w", -1))
-                .as("%s", source.path())
-                .hasSameSizeAs(source.code().split("@(Provider|Consumer)Type", -1)));
+        assertThat(sources)
+                .hasSizeBetween(1, 60)
+                .allSatisfy(source -> assertThat(source.code().split("\\binterface \\w", -1))
+                        .as("%s", source.path())
+                        .hasSameSizeAs(source.code().split("@(Provider|Consumer)Type", -1)));
     }
 
     @Test
@@ -68,9 +69,11 @@ final class SupportedApiTest {
     }
 
     private static void requireSupported(List<SourceFile> sources, String own) {
-        assertThat(sources).isNotEmpty().allSatisfy(source -> assertThat(source.packagesUsed())
-                .as("%s", source.path())
-                .filteredOn(used -> used.startsWith("org.kvorum.") && !used.startsWith(own))
-                .isSubsetOf(SUPPORTED));
+        assertThat(sources)
+                .isNotEmpty()
+                .allSatisfy(source -> assertThat(source.packagesUsed())
+                        .as("%s", source.path())
+                        .filteredOn(used -> used.startsWith("org.kvorum.") && !used.startsWith(own))
+                        .isSubsetOf(SUPPORTED));
     }
 }

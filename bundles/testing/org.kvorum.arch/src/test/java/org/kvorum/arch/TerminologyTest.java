@@ -103,8 +103,9 @@ final class TerminologyTest {
                             static final String TEXT = "it was set" + " aside";
                         }
                         """))
-                .satisfiesExactly(first -> assertThat(first).contains("'Damaged'"), second -> assertThat(second)
-                        .contains("'set aside'"));
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("'Damaged'"),
+                        second -> assertThat(second).contains("'set aside'"));
     }
 
     @Test

@@ -36,8 +36,8 @@ public final class RecordingEngine implements StorageEngine {
     }
 
     private static <T> T recorded(Class<T> type, Object target) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     CALLERS.putIfAbsent(Thread.currentThread(), type.getSimpleName() + "." + method.getName());
                     try {
                         var result = method.invoke(target, arguments);

@@ -26,8 +26,9 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
             timeline.spans()
                     .forEach(span -> simple.line("  recovery window: from "
                             + span.from().text() + " to " + span.to().text()));
-            timeline.snapshots().forEach(snapshot -> simple.line("  snapshot: " + text(snapshot))
-                    .line("    " + snapshot.name()));
+            timeline.snapshots()
+                    .forEach(snapshot ->
+                            simple.line("  snapshot: " + text(snapshot)).line("    " + snapshot.name()));
             timeline.problems().forEach(problem -> simple.line("  problem: " + problem));
         }
     }

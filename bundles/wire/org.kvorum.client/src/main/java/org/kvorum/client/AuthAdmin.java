@@ -117,9 +117,12 @@ public final class AuthAdmin {
 
     /** Completes with the permissions of a role. */
     public CompletableFuture<List<Permission>> permissionsOf(String role) {
-        return calls.request(ApiMethod.ROLE_GET, strings(role), response -> WireReader.findAll(2, response).stream()
-                .map(AuthAdmin::decode)
-                .toList());
+        return calls.request(
+                ApiMethod.ROLE_GET,
+                strings(role),
+                response -> WireReader.findAll(2, response).stream()
+                        .map(AuthAdmin::decode)
+                        .toList());
     }
 
     /** Grants a permission to a role. It replaces one for the same keys. */
@@ -146,12 +149,11 @@ public final class AuthAdmin {
     }
 
     private static Bytes encode(Permission permission) {
-        int type =
-                switch (permission.access()) {
-                    case READ -> 0;
-                    case WRITE -> 1;
-                    case READ_WRITE -> 2;
-                };
+        int type = switch (permission.access()) {
+            case READ -> 0;
+            case WRITE -> 1;
+            case READ_WRITE -> 2;
+        };
         return new WireWriter(64)
                 .varint(1, type)
                 .bytes(2, permission.keys().key())
@@ -160,13 +162,12 @@ public final class AuthAdmin {
     }
 
     private static Permission decode(Bytes message) {
-        var access =
-                switch ((int) WireReader.findNumber(1, message)) {
-                    case 0 -> Access.READ;
-                    case 1 -> Access.WRITE;
-                    case 2 -> Access.READ_WRITE;
-                    default -> throw new KvorumException(StatusCode.INTERNAL, "a permission has an unknown type");
-                };
+        var access = switch ((int) WireReader.findNumber(1, message)) {
+            case 0 -> Access.READ;
+            case 1 -> Access.WRITE;
+            case 2 -> Access.READ_WRITE;
+            default -> throw new KvorumException(StatusCode.INTERNAL, "a permission has an unknown type");
+        };
         return new Permission(access, new KeyRange(WireReader.findBytes(2, message), WireReader.findBytes(3, message)));
     }
 }

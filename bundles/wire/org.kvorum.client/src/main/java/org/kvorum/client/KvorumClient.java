@@ -368,14 +368,16 @@ public final class KvorumClient implements Client {
             var balancer = new Balancer(first, connector, Balancer.Policy.PICK_FIRST);
             var rpc = new RpcClient(balancer, credentials, scheduler);
             if (!syncInterval.isZero()) {
-                balancer.sync(syncInterval, () -> rpc.clientUrls(CallOptions.within(SYNC_TIMEOUT))
-                        .exceptionallyComposeAsync(
-                                failure -> Errors.isRetryable(failure)
-                                        ? CompletableFuture.completedFuture(
-                                                Stream.concat(balancer.endpoints().stream(), seeds.get().stream())
+                balancer.sync(
+                        syncInterval,
+                        () -> rpc.clientUrls(CallOptions.within(SYNC_TIMEOUT))
+                                .exceptionallyComposeAsync(
+                                        failure -> Errors.isRetryable(failure)
+                                                ? CompletableFuture.completedFuture(Stream.concat(
+                                                                balancer.endpoints().stream(), seeds.get().stream())
                                                         .toList())
-                                        : CompletableFuture.failedFuture(failure),
-                                scheduler));
+                                                : CompletableFuture.failedFuture(failure),
+                                        scheduler));
             }
             return new KvorumClient(rpc, timeout, connector, balancer);
         }

@@ -103,9 +103,12 @@ public final class MaintenanceAdmin {
 
     /** Completes with the active alarms of the cluster. */
     public CompletableFuture<List<Alarm>> alarms() {
-        return calls.request(ApiMethod.ALARM, new WireWriter(0), response -> WireReader.findAll(2, response).stream()
-                .map(MaintenanceAdmin::alarm)
-                .toList());
+        return calls.request(
+                ApiMethod.ALARM,
+                new WireWriter(0),
+                response -> WireReader.findAll(2, response).stream()
+                        .map(MaintenanceAdmin::alarm)
+                        .toList());
     }
 
     /** Deactivates an alarm. */

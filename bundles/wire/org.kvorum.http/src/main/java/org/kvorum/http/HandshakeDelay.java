@@ -30,8 +30,8 @@ final class HandshakeDelay {
 
     HandshakeDelay(CompletableFuture<Void> ready) {
         this.ready = ready;
-        var unused = ready.thenRun(
-                () -> waiting.keySet().forEach(ctx -> ctx.executor().execute(() -> release(ctx))));
+        var unused = ready.thenRun(() ->
+                waiting.keySet().forEach(ctx -> ctx.executor().execute(() -> release(ctx))));
     }
 
     /**

@@ -36,9 +36,11 @@ public final class Measurements {
 
     /** Returns the table in Markdown, with a column for each metric and server. */
     public String table(List<String> servers) {
-        return markdown(servers, (row, metric) -> servers.stream()
-                .map(server -> metric.of(values(row, server, metric)))
-                .map(value -> value.isPresent() ? Metric.format(value.getAsDouble()) : ""));
+        return markdown(
+                servers,
+                (row, metric) -> servers.stream()
+                        .map(server -> metric.of(values(row, server, metric)))
+                        .map(value -> value.isPresent() ? Metric.format(value.getAsDouble()) : ""));
     }
 
     /**
@@ -58,8 +60,10 @@ public final class Measurements {
     }
 
     private String markdown(List<String> columns, BiFunction<String, Metric, Stream<String>> cells) {
-        StringBuilder text = new StringBuilder(line(rowTitle, metric -> columns.stream()
-                .map(column -> metric.title().isEmpty() ? column : column + ", " + metric.title())));
+        StringBuilder text = new StringBuilder(line(
+                rowTitle,
+                metric -> columns.stream()
+                        .map(column -> metric.title().isEmpty() ? column : column + ", " + metric.title())));
         text.append("|---|")
                 .append("---:|".repeat(metrics.size() * columns.size()))
                 .append('\n');

@@ -55,8 +55,10 @@ final class ApiServer {
      * @param phase from 0 to below 1; keeps the API servers from reading at the same time
      */
     void read(Timing timing, double phase) {
-        run.every(READ_NANOS, phase, due -> catchUp(Resource.PODS)
-                .thenRun(() -> run.record(run.reads, Ticks.nanos() - due)));
+        run.every(
+                READ_NANOS,
+                phase,
+                due -> catchUp(Resource.PODS).thenRun(() -> run.record(run.reads, Ticks.nanos() - due)));
         run.every(
                 timing.scanNanos(),
                 phase,

@@ -25,22 +25,20 @@ final class Contents {
             .toList();
 
     byte[] key(Resource resource, long object) {
-        Template key =
-                switch (resource) {
-                    case LEASES -> leaseKey;
-                    case PODS -> podKey;
-                    case EVENTS -> eventKey;
-                };
+        Template key = switch (resource) {
+            case LEASES -> leaseKey;
+            case PODS -> podKey;
+            case EVENTS -> eventKey;
+        };
         return key.render(object, 0);
     }
 
     byte[] value(Resource resource, long object, int version) {
-        Template value =
-                switch (resource) {
-                    case LEASES -> lease;
-                    case PODS -> pods.get(Template.workload(object) % SHAPES);
-                    case EVENTS -> event;
-                };
+        Template value = switch (resource) {
+            case LEASES -> lease;
+            case PODS -> pods.get(Template.workload(object) % SHAPES);
+            case EVENTS -> event;
+        };
         return value.render(object, version);
     }
 }

@@ -83,12 +83,11 @@ final class Template {
     byte[] render(long object, int version) {
         byte[] out = bytes.clone();
         for (Slot slot : slots) {
-            long owner =
-                    switch (slot.scope) {
-                        case WORKLOAD -> -1L - workload(object);
-                        case OBJECT -> object << 20;
-                        case VERSION -> (object << 20) + version;
-                    };
+            long owner = switch (slot.scope) {
+                case WORKLOAD -> -1L - workload(object);
+                case OBJECT -> object << 20;
+                case VERSION -> (object << 20) + version;
+            };
             long seed = hash(hash(owner) + slot.name);
             switch (slot.form) {
                 case HEX -> random(out, slot, HEX, seed);

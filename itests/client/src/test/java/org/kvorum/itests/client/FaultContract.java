@@ -398,9 +398,11 @@ abstract class FaultContract {
         var lease = far.leases().hold(TTL).join();
         var notified = new CountDownLatch(2000);
 
-        var watches = all(2000, i -> far.watch()
-                .watch(WatchRequest.key("k"), (revision, events) -> notified.countDown())
-                .created());
+        var watches = all(
+                2000,
+                i -> far.watch()
+                        .watch(WatchRequest.key("k"), (revision, events) -> notified.countDown())
+                        .created());
         all(500, i -> far.keyValue().put("other/" + i, "v")).get();
         far.keyValue().put("k", "v").get();
         watches.get();
@@ -533,9 +535,11 @@ abstract class FaultContract {
             unblocked.join();
             finished.countDown();
         };
-        all(200, i -> far.watch()
-                        .watch(WatchRequest.key("k"), (revision, events) -> block.run())
-                        .created())
+        all(
+                        200,
+                        i -> far.watch()
+                                .watch(WatchRequest.key("k"), (revision, events) -> block.run())
+                                .created())
                 .get();
 
         // Without a connection, no read completes before it has its stage.

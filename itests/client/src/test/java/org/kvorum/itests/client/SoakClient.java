@@ -143,30 +143,26 @@ public final class SoakClient {
     private Object operate(Random random) throws Exception {
         long millis = random.nextBoolean() ? random.nextInt(5) : 1000;
         var lock = LockRequest.of("temporary/lock").ttl(TTL);
-        AutoCloseable opened =
-                switch (random.nextInt(12)) {
-                    case 0 -> client.locks().lock(lock).get(millis, TimeUnit.MILLISECONDS);
-                    case 1 ->
-                        client.locks()
-                                .lock(LockRequest.of("temporary/shared").lease(lease))
-                                .get(millis, TimeUnit.MILLISECONDS);
-                    case 2 ->
-                        client.sync().tryLock(lock, Duration.ofMillis(millis)).orElse(null);
-                    case 3 -> client.leases().hold(TTL).get(millis, TimeUnit.MILLISECONDS);
-                    case 4 -> PrefixCache.open(client, "counter").get(millis, TimeUnit.MILLISECONDS);
-                    case 5 ->
-                        ServiceDiscovery.register(client, "temporary", "soak:80", TTL)
-                                .get(millis, TimeUnit.MILLISECONDS);
-                    case 6 -> client.watch().watch(WatchRequest.key("counter"), (revision, events) -> {});
-                    default -> null;
-                };
+        AutoCloseable opened = switch (random.nextInt(12)) {
+            case 0 -> client.locks().lock(lock).get(millis, TimeUnit.MILLISECONDS);
+            case 1 ->
+                client.locks()
+                        .lock(LockRequest.of("temporary/shared").lease(lease))
+                        .get(millis, TimeUnit.MILLISECONDS);
+            case 2 -> client.sync().tryLock(lock, Duration.ofMillis(millis)).orElse(null);
+            case 3 -> client.leases().hold(TTL).get(millis, TimeUnit.MILLISECONDS);
+            case 4 -> PrefixCache.open(client, "counter").get(millis, TimeUnit.MILLISECONDS);
+            case 5 ->
+                ServiceDiscovery.register(client, "temporary", "soak:80", TTL).get(millis, TimeUnit.MILLISECONDS);
+            case 6 -> client.watch().watch(WatchRequest.key("counter"), (revision, events) -> {});
+            default -> null;
+        };
         try (opened) {
-            var request =
-                    switch (random.nextInt(50)) {
-                        case 0 -> client.keyValue().put(Bytes.utf8("large"), Bytes.wrap(new byte[100_000]));
-                        case 1, 2, 3, 4, 5 -> client.keyValue().get("large");
-                        default -> client.keyValue().put("counter", "v");
-                    };
+            var request = switch (random.nextInt(50)) {
+                case 0 -> client.keyValue().put(Bytes.utf8("large"), Bytes.wrap(new byte[100_000]));
+                case 1, 2, 3, 4, 5 -> client.keyValue().get("large");
+                default -> client.keyValue().put("counter", "v");
+            };
             return request.orTimeout(random.nextInt(10) == 0 ? 1 : 10_000, TimeUnit.MILLISECONDS)
                     .get();
         }

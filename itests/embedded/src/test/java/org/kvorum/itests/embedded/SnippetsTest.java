@@ -50,8 +50,9 @@ class SnippetsTest {
     @Test
     void everySnippetIsTried() throws IOException {
         var sources = sources();
-        assertThat(snippets()).hasSizeGreaterThan(20).allMatch(snippet -> sources.stream()
-                .anyMatch(source -> source.contains(snippet)));
+        assertThat(snippets())
+                .hasSizeGreaterThan(20)
+                .allMatch(snippet -> sources.stream().anyMatch(source -> source.contains(snippet)));
     }
 
     private static List<String> sources() throws IOException {

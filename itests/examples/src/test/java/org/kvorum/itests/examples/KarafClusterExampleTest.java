@@ -286,10 +286,12 @@ final class KarafClusterExampleTest {
     }
 
     private void awaitLast(String name, String label, String expected) throws Exception {
-        cluster.await(name + " reports " + label + expected, () -> cluster.events().stream()
-                .filter(line -> line.contains(" " + name + " " + label))
-                .reduce("", (first, second) -> second)
-                .endsWith(label + expected));
+        cluster.await(
+                name + " reports " + label + expected,
+                () -> cluster.events().stream()
+                        .filter(line -> line.contains(" " + name + " " + label))
+                        .reduce("", (first, second) -> second)
+                        .endsWith(label + expected));
     }
 
     /**
@@ -319,8 +321,9 @@ final class KarafClusterExampleTest {
     /** Waits until another container has been activated, and has written to the database. */
     private Event successor(Event old) throws Exception {
         var database = cluster.directory.resolve("database");
-        cluster.await("a successor of " + old + " writes", () -> Files.readAllLines(database).stream()
-                .anyMatch(row -> Long.parseLong(row) > old.token()));
+        cluster.await(
+                "a successor of " + old + " writes",
+                () -> Files.readAllLines(database).stream().anyMatch(row -> Long.parseLong(row) > old.token()));
         var next = history().stream()
                 .filter(event -> event.token() > old.token())
                 .findFirst()

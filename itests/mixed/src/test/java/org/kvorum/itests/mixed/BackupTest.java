@@ -40,9 +40,13 @@ class BackupTest {
 
             var data = directory.resolve("restored");
             // The name of a chunk has its last revision.
-            Waiting.until("the backup has revision " + revision, () -> objects(".log.zst"), chunks -> chunks.stream()
-                    .anyMatch(chunk -> revision
-                            <= Long.parseLong(chunk.getFileName().toString().split("_", -1)[2])));
+            Waiting.until(
+                    "the backup has revision " + revision,
+                    () -> objects(".log.zst"),
+                    chunks -> chunks.stream()
+                            .anyMatch(chunk -> revision
+                                    <= Long.parseLong(
+                                            chunk.getFileName().toString().split("_", -1)[2])));
             run(
                     kvorumutl(),
                     "restore",

@@ -62,7 +62,9 @@ final class MixedCluster implements AutoCloseable {
                 "--peer-client-cert-auth");
         return found(
                 new MixedCluster(
-                        directory, "https", kind -> Stream.concat(flags.stream(), extraFlags.apply(kind).stream())
+                        directory,
+                        "https",
+                        kind -> Stream.concat(flags.stream(), extraFlags.apply(kind).stream())
                                 .toList()),
                 kinds);
     }

@@ -122,9 +122,12 @@ class StaticClusterTest {
 
     private static void checkMembersAndVersions(MixedCluster cluster) throws Exception {
         for (var member : cluster.members()) {
-            Waiting.until(member + " knows the names of all", member.admin()::members, listed -> listed.stream()
-                    .allMatch(other ->
-                            !other.name().isEmpty() && other.clientUrls().size() == 1));
+            Waiting.until(
+                    member + " knows the names of all",
+                    member.admin()::members,
+                    listed -> listed.stream()
+                            .allMatch(other -> !other.name().isEmpty()
+                                    && other.clientUrls().size() == 1));
             assertThat(member.admin().versions().server())
                     .startsWith(member.kind().release());
         }

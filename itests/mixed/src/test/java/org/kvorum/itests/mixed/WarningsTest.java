@@ -186,8 +186,11 @@ class WarningsTest {
         var stays = member(Kind.ETCD, "http");
         start();
 
-        Waiting.until("all members are listed as started", () -> stays.admin().members(), listed -> listed.stream()
-                .noneMatch(member -> member.clientUrls().isEmpty()));
+        Waiting.until(
+                "all members are listed as started",
+                () -> stays.admin().members(),
+                listed ->
+                        listed.stream().noneMatch(member -> member.clientUrls().isEmpty()));
         for (var member : List.of(etcd, kvorum)) {
             member.kill();
             member.loseData();
@@ -362,8 +365,10 @@ class WarningsTest {
     private static JsonObject line(MixedMember member, String message, String text) {
         Predicate<String> wanted =
                 line -> line.contains("\"msg\":\"" + message + "\"") && line.contains(text) && line.endsWith("}");
-        var lines = Waiting.until(member + " logs " + message + " " + text, member::lines, all -> all.stream()
-                .anyMatch(wanted));
+        var lines = Waiting.until(
+                member + " logs " + message + " " + text,
+                member::lines,
+                all -> all.stream().anyMatch(wanted));
         return JsonParser.parseString(lines.stream().filter(wanted).findFirst().orElseThrow())
                 .getAsJsonObject();
     }

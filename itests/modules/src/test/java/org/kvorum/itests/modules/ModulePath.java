@@ -53,9 +53,10 @@ record ModulePath(Map<String, ModuleReference> modules) {
     ModulePath without(String name) {
         var rest = new TreeMap<>(modules);
         rest.remove(name);
-        rest.values().removeIf(module -> module.descriptor().requires().stream()
-                .anyMatch(required ->
-                        required.name().equals(name) && !required.modifiers().contains(Requires.Modifier.STATIC)));
+        rest.values()
+                .removeIf(module -> module.descriptor().requires().stream()
+                        .anyMatch(required -> required.name().equals(name)
+                                && !required.modifiers().contains(Requires.Modifier.STATIC)));
         return new ModulePath(rest);
     }
 

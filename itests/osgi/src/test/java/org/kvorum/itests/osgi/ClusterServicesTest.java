@@ -214,8 +214,9 @@ final class ClusterServicesTest {
         configure(second, "org.kvorum.leader-jobs", "ttl=10");
         await("the second waits", () -> keys.range("osgi/elections/jobs/").size() == 2);
         var row = "Standing[leader=a, token=" + tokens.get(0) + ", candidates=2] candidate";
-        await("the second shows " + row, () -> StatusServices.election(second.context())
-                .equals(row));
+        await(
+                "the second shows " + row,
+                () -> StatusServices.election(second.context()).equals(row));
         Files.delete(file);
         await("the second leads, long before the TTL", () -> active.containsKey(second));
 
@@ -245,8 +246,9 @@ final class ClusterServicesTest {
                 .iterator()
                 .next();
         // On a busy machine, the lease of b may have expired before the cut, with its next registration on the way.
-        await("the list has only the first", () -> List.of("a")
-                .equals(first.context().getService(list).get()));
+        await(
+                "the list has only the first",
+                () -> List.of("a").equals(first.context().getService(list).get()));
         relay.heal();
         await("the second is back", () -> has(first, "(kvorum.frameworks.count=2)") && has(second, connected));
     }

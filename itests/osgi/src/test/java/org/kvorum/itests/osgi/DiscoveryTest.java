@@ -86,8 +86,9 @@ class DiscoveryTest {
                     .start();
             framework.awaitReady();
             try (var client = EtcdClient.of(framework)) {
-                assertThat(client.members()).singleElement().satisfies(member -> assertThat(member.getPeerURIs())
-                        .hasToString("[" + seat.peerUrl() + "]"));
+                assertThat(client.members())
+                        .singleElement()
+                        .satisfies(member -> assertThat(member.getPeerURIs()).hasToString("[" + seat.peerUrl() + "]"));
             }
         } finally {
             System.clearProperty(OracleDiscovery.INITIAL_MEMBERS);

@@ -335,8 +335,10 @@ class PlatformTest {
 
         await("config get log-level", "debug");
         // File Install applies the two files in any order.
-        await("the rejection is logged", () -> framework.log().stream()
-                .anyMatch(line -> line.contains("settings rejected") && line.contains("heartbeat-interval")));
+        await(
+                "the rejection is logged",
+                () -> framework.log().stream()
+                        .anyMatch(line -> line.contains("settings rejected") && line.contains("heartbeat-interval")));
         assertThat(shell.run("config members")).doesNotContain("\nn ");
         assertThat(shell.run("put a b")).isEqualTo("OK\n");
     }

@@ -40,9 +40,10 @@ public class ProvisioningIT extends ContainerFixture {
 
     @Test
     public void everyBundleIsActiveAndEveryFragmentIsAttached() {
-        assertThat(context().getBundles()).allSatisfy(bundle -> assertThat(bundle.getState())
-                .as(bundle.getSymbolicName())
-                .isEqualTo(isFragment(bundle) ? Bundle.RESOLVED : Bundle.ACTIVE));
+        assertThat(context().getBundles())
+                .allSatisfy(bundle -> assertThat(bundle.getState())
+                        .as(bundle.getSymbolicName())
+                        .isEqualTo(isFragment(bundle) ? Bundle.RESOLVED : Bundle.ACTIVE));
         assertThat(context().getBundles())
                 .filteredOn(ProvisioningIT::isFragment)
                 .hasSizeGreaterThan(1);

@@ -276,8 +276,9 @@ class ShellPagesTest {
 
     /** The shell may show a change before it is logged. */
     private void awaitLog(String... texts) throws Exception {
-        Await.every(20).atMost(KvorumFramework.TIMEOUT).untilAsserted(() -> assertThat(log())
-                .contains(texts));
+        Await.every(20)
+                .atMost(KvorumFramework.TIMEOUT)
+                .untilAsserted(() -> assertThat(log()).contains(texts));
     }
 
     private String runToEnd(String command, String input) throws Exception {

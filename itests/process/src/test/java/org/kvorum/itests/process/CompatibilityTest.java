@@ -155,9 +155,10 @@ class CompatibilityTest {
         // etcd's flags follow those of Kvorum.
         var common = help.substring(help.indexOf("\nMember:\n"));
         var found = new TreeMap<String, Set<String>>();
-        FLAG.matcher(common).results().forEach(flag -> found.computeIfAbsent(
-                        state(flag.group(2)), name -> new TreeSet<>())
-                .add(flag.group(1)));
+        FLAG.matcher(common)
+                .results()
+                .forEach(flag -> found.computeIfAbsent(state(flag.group(2)), name -> new TreeSet<>())
+                        .add(flag.group(1)));
         var listed = new TreeMap<String, Set<String>>();
         for (var state : found.keySet()) {
             listed.put(state, row("Flags", state));

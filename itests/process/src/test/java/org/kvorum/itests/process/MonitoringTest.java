@@ -66,8 +66,10 @@ final class MonitoringTest {
 
     @Test
     void everyMetricHasAJobSelector() throws IOException {
-        assertThat(queries()).hasSizeGreaterThan(50).allSatisfy(query -> assertThat(query)
-                .doesNotContainPattern("\\b(up|(etcd|grpc_server|process|go|jvm|kvorum)_\\w+)\\b(?!\\{job=)"));
+        assertThat(queries())
+                .hasSizeGreaterThan(50)
+                .allSatisfy(query -> assertThat(query)
+                        .doesNotContainPattern("\\b(up|(etcd|grpc_server|process|go|jvm|kvorum)_\\w+)\\b(?!\\{job=)"));
     }
 
     @Test

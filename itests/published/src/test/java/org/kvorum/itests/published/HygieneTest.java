@@ -113,10 +113,11 @@ final class HygieneTest {
 
     @Test
     void onlyKnownImportsAreOptional() {
-        assertThat(BUNDLES.stream().flatMap(bundle -> optional(bundle.parameters("Import-Package"))
-                        .filter(name -> OptionalImports.reason(bundle.artifactId(), name)
-                                .isEmpty())
-                        .map(name -> bundle + " imports " + name)))
+        assertThat(BUNDLES.stream()
+                        .flatMap(bundle -> optional(bundle.parameters("Import-Package"))
+                                .filter(name -> OptionalImports.reason(bundle.artifactId(), name)
+                                        .isEmpty())
+                                .map(name -> bundle + " imports " + name)))
                 .as("optional imports for which OptionalImports knows no reason")
                 .isEmpty();
     }

@@ -162,8 +162,9 @@ public final class Network implements AutoCloseable {
     }
 
     private Stream<Connection> connections(String from, String to) {
-        return proxies(to).flatMap(proxy -> proxy.connections().stream()).filter(connection -> source(connection)
-                .equals(from));
+        return proxies(to)
+                .flatMap(proxy -> proxy.connections().stream())
+                .filter(connection -> source(connection).equals(from));
     }
 
     /** Ends all faults; bytes that were held back arrive. */

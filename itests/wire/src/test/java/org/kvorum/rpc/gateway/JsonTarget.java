@@ -91,15 +91,13 @@ public final class JsonTarget implements FuzzTarget {
     private static String example(Descriptor type, int depth) {
         var fields = new LinkedHashMap<Object, String>();
         for (var field : depth == 0 ? List.<FieldDescriptor>of() : type.getFields()) {
-            var value =
-                    switch (field.getJavaType()) {
-                        case MESSAGE -> example(field.getMessageType(), depth - 1);
-                        case BYTE_STRING, STRING -> "\"YQ==\"";
-                        case BOOLEAN -> "true";
-                        case ENUM ->
-                            "\"" + field.getEnumType().getValues().get(0).getName() + "\"";
-                        default -> "1";
-                    };
+            var value = switch (field.getJavaType()) {
+                case MESSAGE -> example(field.getMessageType(), depth - 1);
+                case BYTE_STRING, STRING -> "\"YQ==\"";
+                case BOOLEAN -> "true";
+                case ENUM -> "\"" + field.getEnumType().getValues().get(0).getName() + "\"";
+                default -> "1";
+            };
             var oneof = field.getContainingOneof();
             fields.putIfAbsent(
                     oneof == null ? field : oneof,

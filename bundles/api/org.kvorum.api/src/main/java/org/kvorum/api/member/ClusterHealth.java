@@ -103,8 +103,9 @@ public record ClusterHealth(List<MemberInfo> members, Map<Long, MemberHealth> re
     public int failureTolerance(Predicate<Long> works) {
         var working = voters().stream().filter(works).toList();
         int tolerance = Math.max(0, working.size() - quorum());
-        if (working.stream().anyMatch(one -> working.stream()
-                .anyMatch(other -> link(one, other).quality().isFaulty()))) {
+        if (working.stream()
+                .anyMatch(one -> working.stream()
+                        .anyMatch(other -> link(one, other).quality().isFaulty()))) {
             tolerance = Math.min(tolerance, FAILURES_MAX);
             while (0 < tolerance && !survives(working, 0, tolerance)) {
                 tolerance--;

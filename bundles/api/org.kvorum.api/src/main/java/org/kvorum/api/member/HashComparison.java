@@ -38,9 +38,11 @@ public record HashComparison(Map<Long, KvHash.Value> byMember) {
     public static CompletableFuture<HashComparison> collect(
             List<MemberInfo> members, long revision, BiFunction<MemberInfo, Long, CompletionStage<KvHash>> query) {
         var hashes = new ConcurrentHashMap<Long, KvHash.Value>();
-        var queries = members.stream().map(member -> query.apply(member, revision)
-                .handle((hash, failure) -> hash instanceof KvHash.Value value ? hashes.put(member.id(), value) : null)
-                .toCompletableFuture());
+        var queries = members.stream()
+                .map(member -> query.apply(member, revision)
+                        .handle((hash, failure) ->
+                                hash instanceof KvHash.Value value ? hashes.put(member.id(), value) : null)
+                        .toCompletableFuture());
         return CompletableFuture.allOf(queries.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> {
                     var revisions = hashes.values().stream()

@@ -57,11 +57,13 @@ final class InspectionCodec {
                 .ifPresent(report -> out.message(
                         11, body -> write(body, report, report.cluster().token())));
         for (var event : inspection.events()) {
-            out.message(12, body -> body.varint(1, event.time().toEpochMilli())
-                    .string(2, event.kind())
-                    .string(3, event.action())
-                    .string(4, event.text())
-                    .bool(5, event.warning()));
+            out.message(
+                    12,
+                    body -> body.varint(1, event.time().toEpochMilli())
+                            .string(2, event.kind())
+                            .string(3, event.action())
+                            .string(4, event.text())
+                            .bool(5, event.warning()));
         }
         inspection
                 .build()
@@ -91,10 +93,15 @@ final class InspectionCodec {
                 .varint(15, progress.timeoutMillis());
         new TreeMap<>(health.links())
                 .forEach((id, link) -> out.message(
-                        16, entry -> entry.varint(1, id).message(2, body -> body.varint(1, number(link.quality()))
-                                .varint(2, link.roundTripMillis()))));
-        health.repair().ifPresent(report -> out.message(19, body -> write(body, report, 0))
-                .varint(20, FEATURE_LEVEL));
+                        16,
+                        entry -> entry.varint(1, id)
+                                .message(
+                                        2,
+                                        body -> body.varint(1, number(link.quality()))
+                                                .varint(2, link.roundTripMillis()))));
+        health.repair()
+                .ifPresent(report ->
+                        out.message(19, body -> write(body, report, 0)).varint(20, FEATURE_LEVEL));
         return out.bytes(17, Bytes.wrap(new byte[paddingBytes]))
                 .varint(18, health.transfers())
                 .toBytes();
@@ -185,9 +192,11 @@ final class InspectionCodec {
 
     private static void write(WireWriter out, SpaceStatus space) {
         for (var forecast : space.forecasts()) {
-            out.message(1, body -> body.varint(1, number(forecast.limit()))
-                    .varint(2, forecast.freeBytes())
-                    .varint(3, forecast.secondsUntilFull()));
+            out.message(
+                    1,
+                    body -> body.varint(1, number(forecast.limit()))
+                            .varint(2, forecast.freeBytes())
+                            .varint(3, forecast.secondsUntilFull()));
         }
         for (var size : space.prefixes()) {
             out.message(

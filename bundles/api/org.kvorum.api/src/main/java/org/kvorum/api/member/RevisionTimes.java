@@ -115,9 +115,11 @@ public record RevisionTimes(List<Span> spans, List<Gap> gaps) {
     public Bytes encode() {
         var out = new WireWriter(USUAL_SPAN_BYTES * spans.size());
         for (var span : spans) {
-            out.message(1, body -> body.varint(1, span.lastRevision())
-                    .varint(2, span.fromMicros())
-                    .varint(3, span.toMicros() - span.fromMicros()));
+            out.message(
+                    1,
+                    body -> body.varint(1, span.lastRevision())
+                            .varint(2, span.fromMicros())
+                            .varint(3, span.toMicros() - span.fromMicros()));
         }
         for (var gap : gaps) {
             out.message(2, body -> body.varint(1, gap.fromMicros()).varint(2, gap.toMicros()));

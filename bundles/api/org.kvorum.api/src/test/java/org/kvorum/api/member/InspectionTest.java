@@ -58,8 +58,10 @@ final class InspectionTest {
     @Test
     void aStateOfALaterVersionIsLeftOut() {
         var response = new WireWriter(32)
-                .message(6, repairs -> repairs.bool(1, true)
-                        .message(2, entry -> entry.message(2, report -> report.varint(2, 99))))
+                .message(
+                        6,
+                        repairs -> repairs.bool(1, true)
+                                .message(2, entry -> entry.message(2, report -> report.varint(2, 99))))
                 .toBytes();
 
         assertThat(Inspection.decode(response).repairs()).isEqualTo(new RepairStatus(true, Map.of(), List.of()));

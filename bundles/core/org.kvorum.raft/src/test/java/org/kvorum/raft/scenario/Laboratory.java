@@ -255,9 +255,10 @@ final class Laboratory {
     private String drop(Notebook.Command command) {
         var out = new StringBuilder();
         long id = command.number(0);
-        mail.stream().filter(message -> message.to() == id).forEach(message -> out.append("lost ")
-                .append(Trace.of(message))
-                .append('\n'));
+        mail.stream()
+                .filter(message -> message.to() == id)
+                .forEach(
+                        message -> out.append("lost ").append(Trace.of(message)).append('\n'));
         mail.removeIf(message -> message.to() == id);
         return out.toString();
     }

@@ -85,10 +85,11 @@ public final class PlatformView {
     }
 
     static Json storage(StorageState storage) {
-        var progress = storage.progress().map(running -> new Json()
-                .put("target", running.target())
-                .put("recordsCopied", running.recordsCopied())
-                .put("fraction", running.fraction()));
+        var progress = storage.progress()
+                .map(running -> new Json()
+                        .put("target", running.target())
+                        .put("recordsCopied", running.recordsCopied())
+                        .put("fraction", running.fraction()));
         return new Json()
                 .put("engine", storage.engine())
                 .put("engines", storage.engines())

@@ -93,12 +93,11 @@ public final class ConsoleRouter {
     }
 
     private CompletionStage<?> anywhere(ConsoleRoute route, Query query) {
-        long target =
-                switch (route.place()) {
-                    case HERE -> member.memberId();
-                    case NAMED -> query.text("member").isEmpty() ? member.memberId() : query.id("member");
-                    case LEADER -> leader();
-                };
+        long target = switch (route.place()) {
+            case HERE -> member.memberId();
+            case NAMED -> query.text("member").isEmpty() ? member.memberId() : query.id("member");
+            case LEADER -> leader();
+        };
         return target == member.memberId() ? here(route, query) : forwarding.send(target, route, query);
     }
 

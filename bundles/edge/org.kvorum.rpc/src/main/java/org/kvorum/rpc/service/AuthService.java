@@ -81,10 +81,13 @@ public final class AuthService extends MemberRpcService {
 
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.respond(member.linearizableRead(), reply, read -> begin(NAME_BYTES)
-                .bool(AuthStatusResponse.ENABLED_FIELD_NUMBER, auth().isEnabled())
-                .varint(AuthStatusResponse.AUTHREVISION_FIELD_NUMBER, auth().revision())
-                .toBytes());
+        UnaryReplies.respond(
+                member.linearizableRead(),
+                reply,
+                read -> begin(NAME_BYTES)
+                        .bool(AuthStatusResponse.ENABLED_FIELD_NUMBER, auth().isEnabled())
+                        .varint(AuthStatusResponse.AUTHREVISION_FIELD_NUMBER, auth().revision())
+                        .toBytes());
     }
 
     private void authenticate(RpcContext context, Bytes message, UnaryReply reply) {
@@ -189,8 +192,10 @@ public final class AuthService extends MemberRpcService {
     private RpcMethod list(ApiMethod method, int field, Function<AuthView, List<String>> names) {
         return UnaryReplies.admitted(method, (context, message, reply) -> {
             WireReader.check(message);
-            UnaryReplies.respond(member.linearizableRead(), reply, read -> names(field, names.apply(auth()))
-                    .toBytes());
+            UnaryReplies.respond(
+                    member.linearizableRead(),
+                    reply,
+                    read -> names(field, names.apply(auth())).toBytes());
         });
     }
 

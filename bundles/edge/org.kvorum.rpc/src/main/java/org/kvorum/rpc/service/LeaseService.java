@@ -94,13 +94,18 @@ public final class LeaseService extends MemberRpcService {
     private void timeToLive(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(LeaseTimeToLiveRequest.ID_FIELD_NUMBER, message);
         boolean keys = WireReader.findNumber(LeaseTimeToLiveRequest.KEYS_FIELD_NUMBER, message) != 0;
-        respond(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> new RepeatedField(
-                        LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, lease.keys().size(), lease.keys()::get)
-                .after(begin(4 * LEASE_BYTES)
-                        .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
-                        .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
-                        .varint(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, lease.grantedTtlSeconds())
-                        .toBytes()));
+        respond(
+                member.leases().leaseTimeToLive(id, keys, context.caller()),
+                reply,
+                lease -> new RepeatedField(
+                                LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER,
+                                lease.keys().size(),
+                                lease.keys()::get)
+                        .after(begin(4 * LEASE_BYTES)
+                                .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
+                                .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
+                                .varint(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, lease.grantedTtlSeconds())
+                                .toBytes()));
     }
 
     private void leases(RpcContext context, Bytes message, UnaryReply reply) {
@@ -108,7 +113,9 @@ public final class LeaseService extends MemberRpcService {
         respond(member.leases().leaseIds(context.caller()), reply, boxed -> {
             var ids = boxed.stream().mapToLong(id -> id).toArray();
             return new RepeatedField(
-                            LeaseLeasesResponse.LEASES_FIELD_NUMBER, ids.length, i -> new WireWriter(LEASE_BYTES)
+                            LeaseLeasesResponse.LEASES_FIELD_NUMBER,
+                            ids.length,
+                            i -> new WireWriter(LEASE_BYTES)
                                     .varint(LeaseStatus.ID_FIELD_NUMBER, ids[i])
                                     .toBytes())
                     .after(begin(0).toBytes());

@@ -106,9 +106,10 @@ public final class MaintenanceService extends MemberRpcService {
     private Bytes alarms(List<AlarmRequest> alarms, long revision) {
         var out = headers.begin(revision, alarms.size() * ALARM_BYTES + ALARM_BYTES);
         for (var alarm : alarms) {
-            out.message(AlarmResponse.ALARMS_FIELD_NUMBER, body -> body.varint(
-                            AlarmMember.MEMBERID_FIELD_NUMBER, alarm.memberId())
-                    .varint(AlarmMember.ALARM_FIELD_NUMBER, alarm.alarm()));
+            out.message(
+                    AlarmResponse.ALARMS_FIELD_NUMBER,
+                    body -> body.varint(AlarmMember.MEMBERID_FIELD_NUMBER, alarm.memberId())
+                            .varint(AlarmMember.ALARM_FIELD_NUMBER, alarm.alarm()));
         }
         return out.toBytes();
     }
@@ -154,9 +155,12 @@ public final class MaintenanceService extends MemberRpcService {
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.respond(member.offload(() -> member.keys().hash()), reply, hash -> begin(ALARM_BYTES)
-                .varint(HashResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(hash))
-                .toBytes());
+        UnaryReplies.respond(
+                member.offload(() -> member.keys().hash()),
+                reply,
+                hash -> begin(ALARM_BYTES)
+                        .varint(HashResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(hash))
+                        .toBytes());
     }
 
     private void hashKv(RpcContext context, Bytes message, UnaryReply reply) {

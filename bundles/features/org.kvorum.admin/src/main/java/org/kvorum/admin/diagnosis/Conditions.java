@@ -37,14 +37,13 @@ record Conditions(ClusterObservations facts, List<Observation> observations, Clu
                 .or(() -> corruption(member.id(), seen))
                 .orElseGet(() -> byProgress(
                         member.id(), seen, seen.map(Conditions::answering).orElseGet(() -> silent(member))));
-        boolean votes =
-                switch (reason.condition()) {
-                    case HEALTHY, CONNECTED, LAGGING -> true;
-                    case LEADERLESS, CUT_OFF, STALLED, DOWN -> false;
-                    case CORRUPT, WAITING, REPAIRING, BACKOFF, FAILING, BLOCKED ->
-                        seen.map(Observation::hasLeader)
-                                .orElseGet(() -> reports(member.id(), seen).anyMatch(report -> report.term() != 0));
-                };
+        boolean votes = switch (reason.condition()) {
+            case HEALTHY, CONNECTED, LAGGING -> true;
+            case LEADERLESS, CUT_OFF, STALLED, DOWN -> false;
+            case CORRUPT, WAITING, REPAIRING, BACKOFF, FAILING, BLOCKED ->
+                seen.map(Observation::hasLeader)
+                        .orElseGet(() -> reports(member.id(), seen).anyMatch(report -> report.term() != 0));
+        };
         var progress = reason.condition() == Condition.REPAIRING
                 ? reports(member.id(), seen).findFirst().flatMap(this::progress)
                 : Optional.<MemberState.Progress>empty();

@@ -45,23 +45,20 @@ record CpuShortage(Cause cause, double share) {
      */
     Finding finding(String member, Collection<String> symptoms) {
         var time = Math.round(100 * share) + "% of the time in the last seconds.";
-        var problem =
-                switch (cause) {
-                    case THROTTLING -> "CPU throttling: its CPU limit stopped it for up to ";
-                    case STARVATION -> "CPU starvation: it waited for a free CPU for up to ";
-                    case GC -> "JVM pauses: garbage collection stopped it for up to ";
-                    case SUSPENSION -> "Process pauses: it was suspended for up to ";
-                };
-        var advice =
-                switch (cause) {
-                    case THROTTLING ->
-                        "Raise or remove its CPU limit: resources.limits.cpu, --cpus of the container, or CPUQuota of the unit.";
-                    case STARVATION ->
-                        "Move other workloads off its host, add CPUs, or raise its CPU request or CPUWeight.";
-                    case GC -> "Give it more memory, or reduce large requests; see docs/operate/memory.md.";
-                    case SUSPENSION ->
-                        "Check its host for swapping, CPU steal time, and snapshots or migrations of the virtual machine.";
-                };
+        var problem = switch (cause) {
+            case THROTTLING -> "CPU throttling: its CPU limit stopped it for up to ";
+            case STARVATION -> "CPU starvation: it waited for a free CPU for up to ";
+            case GC -> "JVM pauses: garbage collection stopped it for up to ";
+            case SUSPENSION -> "Process pauses: it was suspended for up to ";
+        };
+        var advice = switch (cause) {
+            case THROTTLING ->
+                "Raise or remove its CPU limit: resources.limits.cpu, --cpus of the container, or CPUQuota of the unit.";
+            case STARVATION -> "Move other workloads off its host, add CPUs, or raise its CPU request or CPUWeight.";
+            case GC -> "Give it more memory, or reduce large requests; see docs/operate/memory.md.";
+            case SUSPENSION ->
+                "Check its host for swapping, CPU steal time, and snapshots or migrations of the virtual machine.";
+        };
         var effect = symptoms.isEmpty() ? "" : " This can explain its " + String.join(" and ", symptoms) + ".";
         return new Finding(Finding.Severity.WARNING, Finding.Topic.CPU, member, problem + time + effect, advice);
     }

@@ -130,8 +130,9 @@ public final class Doctor implements AutoCloseable {
                 observations(visits),
                 visits.values().stream()
                         .filter(visit -> visit.observation().isEmpty())
-                        .collect(Collectors.toMap(EndpointProbe::endpoint, visit -> visit.failure()
-                                .orElseThrow())),
+                        .collect(Collectors.toMap(
+                                EndpointProbe::endpoint,
+                                visit -> visit.failure().orElseThrow())),
                 earlier.stream()
                         .collect(Collectors.toMap(
                                 Observation::id, seen -> seen.status().committedIndex(), Math::max)),

@@ -95,8 +95,9 @@ final class S3RequestsTest {
                         "PUT /bucket/p/large?partNumber=2&uploadId=u",
                         "POST /bucket/p/large?uploadId=u",
                         "DELETE /bucket/p/small");
-        assertThat(requests).allSatisfy(request -> assertThat(request.headers().keySet())
-                .noneMatch(name -> name.matches("if-.*|.*checksum.*|x-amz-trailer|content-encoding|expect")));
+        assertThat(requests)
+                .allSatisfy(request -> assertThat(request.headers().keySet())
+                        .noneMatch(name -> name.matches("if-.*|.*checksum.*|x-amz-trailer|content-encoding|expect")));
         assertThat(requests)
                 .filteredOn(request -> request.line().startsWith("PUT"))
                 .allSatisfy(request -> assertThat(request.headers()).containsEntry("content-md5", request.md5()));

@@ -149,8 +149,10 @@ public final class MemberBackup implements MemberExtension {
                 "Backup lag: the age of the oldest write that is not in the backup yet.",
                 () -> lagNanos() / 1e9);
         gauge("writing", "1 if this member writes the backup, 0 if not.", () -> status().writing() ? 1 : 0);
-        gauge("problems", "Number of current backup problems.", () -> status().problems()
-                .size());
+        gauge(
+                "problems",
+                "Number of current backup problems.",
+                () -> status().problems().size());
         gauge("backlog_bytes", "Memory used by Raft log entries that are buffered for the backup.", () ->
                 (double) backlog.bytes());
         gauge(

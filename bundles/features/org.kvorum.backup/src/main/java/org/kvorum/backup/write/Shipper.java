@@ -144,12 +144,11 @@ final class Shipper {
             if (polls) {
                 poll();
             }
-            boolean wrote =
-                    switch (phase.state) {
-                        case BEGINNING -> !last && begin(polls);
-                        case WRITING -> !isLeftBehind() && ship(last);
-                        case SEARCHING, STANDING_BY, PAUSED, REFUSED, MISSING -> false;
-                    };
+            boolean wrote = switch (phase.state) {
+                case BEGINNING -> !last && begin(polls);
+                case WRITING -> !isLeftBehind() && ship(last);
+                case SEARCHING, STANDING_BY, PAUSED, REFUSED, MISSING -> false;
+            };
             if (polls || wrote) {
                 polling.succeeded();
                 context.problems().succeeded(Step.LOG);

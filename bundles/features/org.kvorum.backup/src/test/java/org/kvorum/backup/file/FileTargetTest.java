@@ -110,8 +110,9 @@ final class FileTargetTest extends BackupTargetContract {
             var environment = new Simulation(seed).newEnvironment("m");
             var disk = environment.disk();
             disk.cutPowerAfter(seed % 25);
-            var failure = catchThrowable(
-                    () -> on(environment).open(SIMULATED, environment).put("t/log/o", out -> {
+            var failure = catchThrowable(() -> on(environment)
+                    .open(SIMULATED, environment)
+                    .put("t/log/o", out -> {
                         out.write(content, 0, 100_000);
                         out.write(content, 100_000, 100_000);
                     }));

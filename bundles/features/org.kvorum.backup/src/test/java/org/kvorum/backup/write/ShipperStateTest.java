@@ -25,12 +25,11 @@ final class ShipperStateTest {
         "REFUSED, admitted continues, STANDING_BY"
     })
     void pollDecidesTheNextState(ShipperState state, String facts, ShipperState next) {
-        Lineage.Verdict verdict =
-                switch (facts.split(" ", -1)[0]) {
-                    case "admitted" -> new Lineage.Admitted(Timeline.Origin.NEW, "", -1);
-                    case "paused" -> new Lineage.Blocked(ShipperState.PAUSED, "");
-                    default -> new Lineage.Unproven("");
-                };
+        Lineage.Verdict verdict = switch (facts.split(" ", -1)[0]) {
+            case "admitted" -> new Lineage.Admitted(Timeline.Origin.NEW, "", -1);
+            case "paused" -> new Lineage.Blocked(ShipperState.PAUSED, "");
+            default -> new Lineage.Unproven("");
+        };
         var polled = new ShipperState.Facts(
                 verdict,
                 facts.contains("writer"),

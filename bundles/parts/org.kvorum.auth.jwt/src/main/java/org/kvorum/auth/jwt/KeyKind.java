@@ -76,13 +76,12 @@ enum KeyKind {
     }
 
     private <K extends Key> K checked(K key) throws KeyException {
-        boolean fits =
-                switch (this) {
-                    case SECRET -> true;
-                    case RSA -> key instanceof java.security.interfaces.RSAKey;
-                    case EC -> key instanceof java.security.interfaces.ECKey;
-                    case ED -> key instanceof EdECKey;
-                };
+        boolean fits = switch (this) {
+            case SECRET -> true;
+            case RSA -> key instanceof java.security.interfaces.RSAKey;
+            case EC -> key instanceof java.security.interfaces.ECKey;
+            case ED -> key instanceof EdECKey;
+        };
         if (!fits) {
             throw new KeyException(
                     "auth: the sign method requires a key for " + this + ", not for " + key.getAlgorithm());

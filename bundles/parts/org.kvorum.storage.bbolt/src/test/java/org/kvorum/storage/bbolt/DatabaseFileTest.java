@@ -167,8 +167,8 @@ final class DatabaseFileTest {
         try (var store = open()) {
             var deletions = new WriteBatch();
             for (int i = 0; i < 60; i++) {
-                store.write(
-                        new WriteBatch().put(Bucket.KEY, key(i), Bytes.wrap(new byte[i % 2 == 0 ? 100_000 : 70_000])));
+                store.write(new WriteBatch()
+                        .put(Bucket.KEY, key(i), Bytes.wrap(new byte[i % 2 == 0 ? 100_000 : 70_000])));
                 if (i % 2 == 1) {
                     deletions.delete(Bucket.KEY, key(i));
                 }

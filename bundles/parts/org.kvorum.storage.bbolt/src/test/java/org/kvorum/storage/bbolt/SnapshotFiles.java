@@ -45,9 +45,13 @@ final class SnapshotFiles {
 
     static Model read(byte[] content) throws IOException {
         var model = new Model();
-        long count = new BboltFormat().read(disk(content), FILE, batch -> batch.writes()
-                .forEach(
-                        write -> model.put(write.bucket().name(), write.key(), Objects.requireNonNull(write.value()))));
+        long count = new BboltFormat()
+                .read(
+                        disk(content),
+                        FILE,
+                        batch -> batch.writes()
+                                .forEach(write -> model.put(
+                                        write.bucket().name(), write.key(), Objects.requireNonNull(write.value()))));
         if (count != model.size()) {
             throw new AssertionError(count + " records announced, " + model.size() + " read");
         }

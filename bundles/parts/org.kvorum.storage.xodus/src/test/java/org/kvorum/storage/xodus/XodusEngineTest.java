@@ -129,8 +129,11 @@ final class XodusEngineTest extends StorageEngineContract {
 
         try (var store = open();
                 var view = store.view()) {
-            view.getAll(Bucket.KEY, keys, (index, value) -> assertThat(value)
-                    .isEqualTo(values.get(index).asByteBuffer()));
+            view.getAll(
+                    Bucket.KEY,
+                    keys,
+                    (index, value) ->
+                            assertThat(value).isEqualTo(values.get(index).asByteBuffer()));
             assertThat(keys.stream().map(key -> view.get(Bucket.KEY, key)).toList())
                     .isEqualTo(values);
         }

@@ -203,24 +203,31 @@ public final class HttpPeerClient implements PeerClient {
             stamp.accept(get.headers());
             return get;
         };
-        return ask(urls, timeout, request, reply -> body(reply)
-                .map(Inspection::decodeFromPeer)
-                .orElse(Inspection.ETCD));
+        return ask(
+                urls,
+                timeout,
+                request,
+                reply -> body(reply).map(Inspection::decodeFromPeer).orElse(Inspection.ETCD));
     }
 
     @Override
     public CompletionStage<Optional<MemberHealth>> probe(
             String url, MemberHealth sender, int paddingBytes, Duration timeout) {
         var path = HEALTH_PATH + (paddingBytes == 0 ? HttpRequests.SMALL : "");
-        return ask(List.of(url), timeout, () -> post(path, sender.encode(paddingBytes)), reply -> body(reply)
-                .map(MemberHealth::decode));
+        return ask(
+                List.of(url),
+                timeout,
+                () -> post(path, sender.encode(paddingBytes)),
+                reply -> body(reply).map(MemberHealth::decode));
     }
 
     @Override
     public CompletionStage<LogDigest> logDigest(List<String> urls, Duration timeout) {
-        return ask(urls, timeout, () -> get(LOG_PATH), reply -> body(reply)
-                .map(LogDigest::decode)
-                .orElse(LogDigest.NONE));
+        return ask(
+                urls,
+                timeout,
+                () -> get(LOG_PATH),
+                reply -> body(reply).map(LogDigest::decode).orElse(LogDigest.NONE));
     }
 
     @Override

@@ -272,15 +272,14 @@ final class StreamInlet {
                 error = "EOF";
             } else {
                 urls.failed(url);
-                var reason =
-                        switch (status) {
-                            case 404 ->
-                                "peer " + Long.toHexString(peerId) + " failed to find local node "
-                                        + local.headers().localId();
-                            case 410 -> "the member has been permanently removed from the cluster";
-                            case 412 -> refusal.toString().strip();
-                            default -> "unhandled http status " + status;
-                        };
+                var reason = switch (status) {
+                    case 404 ->
+                        "peer " + Long.toHexString(peerId) + " failed to find local node "
+                                + local.headers().localId();
+                    case 410 -> "the member has been permanently removed from the cluster";
+                    case 412 -> refusal.toString().strip();
+                    default -> "unhandled http status " + status;
+                };
                 activity.failed(failure("dial", reason));
                 if (status == 410) {
                     LOG.atWarn()

@@ -79,8 +79,9 @@ final class RaftEndpoints {
         local.traffic().received(message.from(), body.length());
         // A forwarded request has no term, and may come from a process that only uses the id of a member.
         if (message.term() != 0) {
-            sender(exchange).map(directory::peer).ifPresent(peer -> peer.activity()
-                    .identify(exchange.requestHeaders()));
+            sender(exchange)
+                    .map(directory::peer)
+                    .ifPresent(peer -> peer.activity().identify(exchange.requestHeaders()));
         }
         process(exchange, message, taken -> {});
     }

@@ -80,8 +80,8 @@ final class SnapshotReceiver implements HttpBody {
     private boolean fillHead(ByteBuf content) {
         int count = Math.min(content.readableBytes(), headWanted - headLength);
         if (head.length - headLength < count) {
-            head = Arrays.copyOf(
-                    head, (int) Math.min(headWanted, Math.max(2L * head.length, (long) headLength + count)));
+            head = Arrays.copyOf(head, (int)
+                    Math.min(headWanted, Math.max(2L * head.length, (long) headLength + count)));
         }
         content.readBytes(head, headLength, count);
         headLength += count;

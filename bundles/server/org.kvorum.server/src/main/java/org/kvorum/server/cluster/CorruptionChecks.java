@@ -143,10 +143,11 @@ public final class CorruptionChecks {
     private CompletableFuture<Void> compare() {
         return own.hash().apply(0).thenCompose(first -> {
             var before = (KvHash.Value) first;
-            return ask(before, false).thenCompose(hashes -> own.catchUp()
-                    .get()
-                    .thenCompose(done -> own.hash().apply(0))
-                    .thenAccept(second -> judge(before, (KvHash.Value) second, hashes)));
+            return ask(before, false)
+                    .thenCompose(hashes -> own.catchUp()
+                            .get()
+                            .thenCompose(done -> own.hash().apply(0))
+                            .thenAccept(second -> judge(before, (KvHash.Value) second, hashes)));
         });
     }
 
@@ -244,21 +245,24 @@ public final class CorruptionChecks {
         var others = membership.members().stream()
                 .filter(member -> member.id() != own.id())
                 .toList();
-        return HashComparison.collect(others, local.hashRevision(), (member, revision) -> client.get()
-                        .hashKv(member.peerUrls(), own.clusterId(), revision, TIMEOUT)
-                        .whenComplete((hash, failure) -> {
-                            if (verbose && failure != null) {
-                                warning(member.id(), local, null)
-                                        .addKeyValue("error", ErrorText.of(failure))
-                                        .log("failed hash kv request");
-                            } else if (verbose && !(hash instanceof KvHash.Value)) {
-                                warning(member.id(), local, null)
-                                        .log(
-                                                hash instanceof KvHash.Compacted
-                                                        ? "cannot fetch hash from remote peer; local member is behind"
-                                                        : "cannot fetch hash from slow remote peer");
-                            }
-                        }))
+        return HashComparison.collect(
+                        others,
+                        local.hashRevision(),
+                        (member, revision) -> client.get()
+                                .hashKv(member.peerUrls(), own.clusterId(), revision, TIMEOUT)
+                                .whenComplete((hash, failure) -> {
+                                    if (verbose && failure != null) {
+                                        warning(member.id(), local, null)
+                                                .addKeyValue("error", ErrorText.of(failure))
+                                                .log("failed hash kv request");
+                                    } else if (verbose && !(hash instanceof KvHash.Value)) {
+                                        warning(member.id(), local, null)
+                                                .log(
+                                                        hash instanceof KvHash.Compacted
+                                                                ? "cannot fetch hash from remote peer; local member is behind"
+                                                                : "cannot fetch hash from slow remote peer");
+                                    }
+                                }))
                 .thenApply(remote -> {
                     // As in etcd, a response is taken to be for the requested revision, whichever it names.
                     var all = new HashMap<>(Map.of(own.id(), local));

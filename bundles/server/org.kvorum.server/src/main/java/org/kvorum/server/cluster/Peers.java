@@ -234,8 +234,9 @@ public final class Peers {
 
     /** Returns the ids of the other members that are connected. */
     Stream<Long> connected() {
-        return membership.members().stream().map(MemberInfo::id).filter(id -> activeSinceNanos(id)
-                .isPresent());
+        return membership.members().stream()
+                .map(MemberInfo::id)
+                .filter(id -> activeSinceNanos(id).isPresent());
     }
 
     private Stream<MemberInfo> voters() {

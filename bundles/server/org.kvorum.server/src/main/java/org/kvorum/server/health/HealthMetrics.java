@@ -40,13 +40,12 @@ final class HealthMetrics {
         // Including a member that was just removed.
         for (var peer : before.members()) {
             if (peer.id() != own.memberId()) {
-                int fault =
-                        switch (view.link(own.memberId(), peer.id()).quality()) {
-                            case GOOD, UNSTABLE, UNKNOWN -> 0;
-                            case LOSSY -> 1;
-                            case DOWN -> 2;
-                            case DROPS_LARGE -> 3;
-                        };
+                int fault = switch (view.link(own.memberId(), peer.id()).quality()) {
+                    case GOOD, UNSTABLE, UNKNOWN -> 0;
+                    case LOSSY -> 1;
+                    case DOWN -> 2;
+                    case DROPS_LARGE -> 3;
+                };
                 faults.set(fault, Long.toHexString(peer.id()));
             }
         }

@@ -212,20 +212,18 @@ public final class LeaderPlacement {
         var view = policy.view();
         var from = policy.leader();
         var to = Objects.requireNonNull(view.reports().get(transfer.to()));
-        var why =
-                switch (transfer.reason()) {
-                    case CONNECTIVITY, LOSS ->
-                        view.members().stream()
-                                .filter(each -> view.link(from.memberId(), each.id())
-                                        .quality()
-                                        .isFaulty())
-                                .map(MemberInfo::label)
-                                .collect(Collectors.joining(", ", "the leader has faulty links to ", ""));
-                    case SPEED ->
-                        "its write latency is " + policy.latencyMillis(to) + " ms instead of "
-                                + policy.latencyMillis(from) + " ms";
-                    case PRIORITY -> "its priority is " + to.priority() + " instead of " + from.priority();
-                };
+        var why = switch (transfer.reason()) {
+            case CONNECTIVITY, LOSS ->
+                view.members().stream()
+                        .filter(each ->
+                                view.link(from.memberId(), each.id()).quality().isFaulty())
+                        .map(MemberInfo::label)
+                        .collect(Collectors.joining(", ", "the leader has faulty links to ", ""));
+            case SPEED ->
+                "its write latency is " + policy.latencyMillis(to) + " ms instead of " + policy.latencyMillis(from)
+                        + " ms";
+            case PRIORITY -> "its priority is " + to.priority() + " instead of " + from.priority();
+        };
         var text = "Transferring leadership from " + MemberInfo.label(view.members(), from.memberId()) + " to "
                 + MemberInfo.label(view.members(), to.memberId()) + ": " + why + ".";
         var reason = name(transfer.reason());
@@ -239,11 +237,13 @@ public final class LeaderPlacement {
                 .counter("kvorum_leader_placement_transfers_total", "Leadership transfers started.", "reason")
                 .add(1, reason);
         // Not on this loop: the log output may be on the slow disk.
-        runtime.loops().jobs().execute(() -> LOG.atInfo()
-                .addKeyValue("leader-member-id", Long.toHexString(from.memberId()))
-                .addKeyValue("transferee-member-id", Long.toHexString(to.memberId()))
-                .addKeyValue("reason", text)
-                .log("transferring leadership to a better member"));
+        runtime.loops()
+                .jobs()
+                .execute(() -> LOG.atInfo()
+                        .addKeyValue("leader-member-id", Long.toHexString(from.memberId()))
+                        .addKeyValue("transferee-member-id", Long.toHexString(to.memberId()))
+                        .addKeyValue("reason", text)
+                        .log("transferring leadership to a better member"));
         syncEvents();
     }
 }

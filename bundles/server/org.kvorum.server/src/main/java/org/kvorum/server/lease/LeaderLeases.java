@@ -117,9 +117,11 @@ public final class LeaderLeases {
     public CompletionStage<PeerLeaseResponse> renewHere(long id) {
         failPoints.reach(FailPoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
         // The grant of an unknown lease may not be applied yet.
-        return here(lessor.exists(id) ? barriers.revokesApplied() : barriers.allApplied(), () -> expiry.renew(id)
-                .thenApply(
-                        ttl -> ttl == 0 ? new PeerLeaseResponse.NotFound() : new PeerLeaseResponse.Renewed(id, ttl)));
+        return here(
+                lessor.exists(id) ? barriers.revokesApplied() : barriers.allApplied(),
+                () -> expiry.renew(id)
+                        .thenApply(ttl ->
+                                ttl == 0 ? new PeerLeaseResponse.NotFound() : new PeerLeaseResponse.Renewed(id, ttl)));
     }
 
     /** See {@link org.kvorum.api.transport.PeerService#renewLeases}. */

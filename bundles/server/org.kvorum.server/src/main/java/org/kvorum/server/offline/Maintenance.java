@@ -43,9 +43,13 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
         var outline = parts.databases().check(disk, database);
         var summarizer = new Summarizer(outline.buckets());
         try {
-            parts.databases().read(disk, database, batch -> batch.writes()
-                    .forEach(record ->
-                            summarizer.add(record.bucket(), record.key(), Objects.requireNonNull(record.value()))));
+            parts.databases()
+                    .read(
+                            disk,
+                            database,
+                            batch -> batch.writes()
+                                    .forEach(record -> summarizer.add(
+                                            record.bucket(), record.key(), Objects.requireNonNull(record.value()))));
         } catch (StorageException | WireFormatException e) {
             throw new IOException(database + ": " + e.getMessage(), e);
         }

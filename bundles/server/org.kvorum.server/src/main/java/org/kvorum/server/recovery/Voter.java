@@ -205,7 +205,8 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
                 change.ifPresent(membership::apply);
                 change.ifPresent(peers::connect);
                 consensus.confChangeApplied(
-                        change, configuration -> change.filter(each -> each.type() == ConfChangeType.REMOVE_NODE)
+                        change,
+                        configuration -> change.filter(each -> each.type() == ConfChangeType.REMOVE_NODE)
                                 .ifPresent(removal -> removed(removal.nodeId())));
             }
         }

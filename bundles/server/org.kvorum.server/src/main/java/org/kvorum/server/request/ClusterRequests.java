@@ -56,7 +56,10 @@ public record ClusterRequests(
     @Override
     public CompletableFuture<?> approveRepair(RepairApproval approval, Caller caller) {
         return dispatcher.change(
-                ApiMethod.APPROVE_REPAIR, "token:" + Long.toHexString(approval.token()), caller, () -> extensions
+                ApiMethod.APPROVE_REPAIR,
+                "token:" + Long.toHexString(approval.token()),
+                caller,
+                () -> extensions
                         .recovery()
                         .map(recovery -> recovery.approve(approval).thenApply(done -> true))
                         .orElseGet(() -> RequestException.failed(ErrorCode.STALE_APPROVAL)));

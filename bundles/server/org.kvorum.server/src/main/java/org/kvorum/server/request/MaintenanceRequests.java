@@ -41,15 +41,19 @@ public record MaintenanceRequests(
     @Override
     public CompletableFuture<Void> defragment(Caller caller) {
         // A defragmentation moves only some pages. Read all records first, so that it does not succeed on corrupt data.
-        return dispatcher.admit(ApiMethod.DEFRAGMENT, "", caller, () -> runtime.offload(
-                        () -> state.store().hash())
-                .thenCompose(read -> defragmentation.run()));
+        return dispatcher.admit(
+                ApiMethod.DEFRAGMENT,
+                "",
+                caller,
+                () -> runtime.offload(() -> state.store().hash()).thenCompose(read -> defragmentation.run()));
     }
 
     @Override
     public CompletableFuture<SnapshotContent> snapshot(Caller caller) {
         return dispatcher.admit(
-                new AdmissionRequest(ApiMethod.SNAPSHOT, Dispatcher.ALL_KEYS, () -> ""), caller, () -> databaseSnapshots
+                new AdmissionRequest(ApiMethod.SNAPSHOT, Dispatcher.ALL_KEYS, () -> ""),
+                caller,
+                () -> databaseSnapshots
                         .take()
                         .thenApply(taken -> ExpiringSnapshot.of(
                                 taken.snapshot(), runtime.loops().jobs())));
@@ -78,9 +82,11 @@ public record MaintenanceRequests(
     @Override
     public CompletableFuture<String> downgrade(DowngradeAction action, String version, Caller caller) {
         var text = "action:" + action + " " + RequestText.text("version", version);
-        return dispatcher.change(ApiMethod.DOWNGRADE, text, caller, () -> downgrades
-                .run(action, version)
-                .thenApply(clusterVersion -> {
+        return dispatcher.change(
+                ApiMethod.DOWNGRADE,
+                text,
+                caller,
+                () -> downgrades.run(action, version).thenApply(clusterVersion -> {
                     clusterVersions.checkSoon();
                     return clusterVersion;
                 }));

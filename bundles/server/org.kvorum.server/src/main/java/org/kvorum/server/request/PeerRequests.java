@@ -99,9 +99,11 @@ public record PeerRequests(
         return barrier.linearizable().thenCompose(read -> {
             var request = AdmissionRequest.withoutKeys(ApiMethod.MEMBER_PROMOTE, RequestText.member(memberId));
             return admission
-                    .run(request, auth.identify(token, ""), false, caller -> promotion
-                            .promoteForPeer(memberId)
-                            .toCompletableFuture())
+                    .run(
+                            request,
+                            auth.identify(token, ""),
+                            false,
+                            caller -> promotion.promoteForPeer(memberId).toCompletableFuture())
                     .exceptionallyCompose(failure -> failure instanceof RequestException
                             ? CompletableFuture.completedFuture(new PromoteReply.Failed())
                             : CompletableFuture.failedFuture(failure));

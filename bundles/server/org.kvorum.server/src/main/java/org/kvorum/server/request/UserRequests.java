@@ -27,9 +27,15 @@ public record UserRequests(Dispatcher dispatcher, AuthStore auth, Logins logins)
     @Override
     public CompletableFuture<ApplyResult> proposeWithPassword(
             String password, Function<String, AuthCommand> command, Caller caller) {
-        return dispatcher.admission().run(AdmissionRequest.of(command.apply("")), caller, true, permitted -> dispatcher
-                .lifecycle()
-                .track(logins.hash(password, caller))
-                .thenCompose(hash -> dispatcher.writes().propose(command.apply(hash), permitted)));
+        return dispatcher
+                .admission()
+                .run(
+                        AdmissionRequest.of(command.apply("")),
+                        caller,
+                        true,
+                        permitted -> dispatcher
+                                .lifecycle()
+                                .track(logins.hash(password, caller))
+                                .thenCompose(hash -> dispatcher.writes().propose(command.apply(hash), permitted)));
     }
 }

@@ -40,9 +40,10 @@ public final class FairQueue<T> {
         if (++waiting <= waitingMax) {
             return null;
         }
-        var owners = Collections.max(groups.values(), Comparator.comparingInt(all -> all.values().stream()
-                .mapToInt(Deque::size)
-                .sum()));
+        var owners = Collections.max(
+                groups.values(),
+                Comparator.comparingInt(
+                        all -> all.values().stream().mapToInt(Deque::size).sum()));
         var refused = Collections.max(owners.values(), Comparator.comparingInt(Deque::size))
                 .removeLast();
         owners.values().removeIf(Deque::isEmpty);

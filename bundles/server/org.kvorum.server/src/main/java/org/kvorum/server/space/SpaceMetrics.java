@@ -34,10 +34,14 @@ final class SpaceMetrics {
                             .filter(Forecast::fills)
                             .map(forecast -> (double) forecast.secondsUntilFull())
                             .orElse(Double.POSITIVE_INFINITY));
-            metrics.gauge(FREE, "Bytes left below the limit; +Inf if there is none.", labels, () -> status.get()
-                    .of(limit)
-                    .map(forecast -> (double) forecast.freeBytes())
-                    .orElse(Double.POSITIVE_INFINITY));
+            metrics.gauge(
+                    FREE,
+                    "Bytes left below the limit; +Inf if there is none.",
+                    labels,
+                    () -> status.get()
+                            .of(limit)
+                            .map(forecast -> (double) forecast.freeBytes())
+                            .orElse(Double.POSITIVE_INFINITY));
         }
     }
 

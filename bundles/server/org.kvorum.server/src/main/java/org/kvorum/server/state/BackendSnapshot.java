@@ -46,9 +46,11 @@ public record BackendSnapshot(Disk disk, Path directory) {
             for (var bucket : Bucket.all()) {
                 try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
                     while (cursor.next()) {
-                        block.message(RECORD, record -> record.bytes(1, Bytes.utf8(bucket.name()))
-                                .bytes(2, cursor.key())
-                                .bytes(3, cursor.value()));
+                        block.message(
+                                RECORD,
+                                record -> record.bytes(1, Bytes.utf8(bucket.name()))
+                                        .bytes(2, cursor.key())
+                                        .bytes(3, cursor.value()));
                         if (BLOCK_BYTES <= block.length()) {
                             blocks.add(block.toBytes());
                             block.clear();

@@ -158,10 +158,11 @@ final class AuditLogTest extends Guarded {
                 .proposeWithPassword(
                         "hunter2", hash -> new AuthCommand.UserAdd("a\" role:\"root", false, hash), as("root")));
 
-        assertThat(lines().stream().map(line -> JsonParser.parseString(line)
-                        .getAsJsonObject()
-                        .get("request")
-                        .getAsString()))
+        assertThat(lines().stream()
+                        .map(line -> JsonParser.parseString(line)
+                                .getAsJsonObject()
+                                .get("request")
+                                .getAsString()))
                 .containsExactly(
                         "name:\"eve\" role:\"all\"",
                         "role:\"all\" type:WRITE key:\"x\" range_end:\"y\"",

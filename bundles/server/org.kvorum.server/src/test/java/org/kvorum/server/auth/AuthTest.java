@@ -97,8 +97,9 @@ final class AuthTest {
         assertThatThrownBy(response::get)
                 .hasCauseInstanceOf(RequestException.class)
                 .cause()
-                .isInstanceOfSatisfying(RequestException.class, refusal -> assertThat(refusal.error())
-                        .isEqualTo(error));
+                .isInstanceOfSatisfying(
+                        RequestException.class,
+                        refusal -> assertThat(refusal.error()).isEqualTo(error));
     }
 
     private static PutRequest write(String key, long lease, boolean previous) {

@@ -46,8 +46,9 @@ final class LogEntranceTest {
                         .get();
 
                 assertThat(failure)
-                        .isInstanceOfSatisfying(RequestException.class, refused -> assertThat(refused.error())
-                                .isEqualTo(refusal.getValue()));
+                        .isInstanceOfSatisfying(
+                                RequestException.class,
+                                refused -> assertThat(refused.error()).isEqualTo(refusal.getValue()));
             }
         }
     }

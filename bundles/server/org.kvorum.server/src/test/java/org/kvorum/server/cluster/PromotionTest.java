@@ -84,8 +84,9 @@ final class PromotionTest {
                 .failsWithin(Duration.ZERO)
                 .withThrowableOfType(ExecutionException.class)
                 .havingCause()
-                .isInstanceOfSatisfying(RequestException.class, refused -> assertThat(refused.error())
-                        .isEqualTo(ErrorCode.TIMEOUT));
+                .isInstanceOfSatisfying(
+                        RequestException.class,
+                        refused -> assertThat(refused.error()).isEqualTo(ErrorCode.TIMEOUT));
     }
 
     private Promotion promotion() {

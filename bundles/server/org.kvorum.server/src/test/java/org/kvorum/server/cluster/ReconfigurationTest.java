@@ -255,7 +255,8 @@ class ReconfigurationTest {
     private static void assertRefused(ErrorCode error, CompletableFuture<?> future) {
         assertThatThrownBy(() -> get(future))
                 .cause()
-                .isInstanceOfSatisfying(RequestException.class, refused -> assertThat(refused.error())
-                        .isEqualTo(error));
+                .isInstanceOfSatisfying(
+                        RequestException.class,
+                        refused -> assertThat(refused.error()).isEqualTo(error));
     }
 }

@@ -59,8 +59,8 @@ final class LogWriterTest {
     }
 
     private <T> T recorder(Class<T> type) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (it, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (it, method, arguments) -> {
                     if (method.getName().equals("execute")) {
                         tasks.add((Runnable) arguments[0]);
                     } else if (method.getName().equals("schedule")) {

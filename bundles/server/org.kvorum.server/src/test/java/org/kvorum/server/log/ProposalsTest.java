@@ -40,8 +40,9 @@ final class ProposalsTest {
 
     private static void assertStopped(CompletableFuture<String> response) {
         assertThat(response).isCompletedExceptionally();
-        assertThatThrownBy(response::join).cause().isInstanceOfSatisfying(RequestException.class, e -> assertThat(
-                        e.error())
-                .isEqualTo(ErrorCode.STOPPED));
+        assertThatThrownBy(response::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        RequestException.class, e -> assertThat(e.error()).isEqualTo(ErrorCode.STOPPED));
     }
 }

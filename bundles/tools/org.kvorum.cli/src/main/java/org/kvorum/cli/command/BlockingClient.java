@@ -85,12 +85,15 @@ public final class BlockingClient implements AutoCloseable {
     private RpcClient within(Duration time, RpcClient rpc) {
         if (time.isZero() && !warns.getAndSet(true)) {
             var connected = rpc.connect();
-            rpc.scheduler().schedule(timeout, () -> rpc.scheduler().execute(() -> {
-                String problem = rpc.problem();
-                if (!connected.isDone() && !problem.isEmpty()) {
-                    warn("waiting for a connection", "error", problem);
-                }
-            }));
+            rpc.scheduler()
+                    .schedule(
+                            timeout,
+                            () -> rpc.scheduler().execute(() -> {
+                                String problem = rpc.problem();
+                                if (!connected.isDone() && !problem.isEmpty()) {
+                                    warn("waiting for a connection", "error", problem);
+                                }
+                            }));
         }
         return rpc;
     }

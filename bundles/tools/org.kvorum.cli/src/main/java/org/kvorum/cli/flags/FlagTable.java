@@ -29,13 +29,12 @@ public final class FlagTable {
     }
 
     private static String initial(Flag flag) {
-        boolean tells =
-                switch (flag.kind()) {
-                    case SWITCH -> flag.initial().equals("true");
-                    case NUMBER, COUNT -> !flag.initial().equals("0");
-                    case TEXT -> !flag.initial().isEmpty() && !flag.initial().equals("0");
-                    case LIST, DURATION -> true;
-                };
+        boolean tells = switch (flag.kind()) {
+            case SWITCH -> flag.initial().equals("true");
+            case NUMBER, COUNT -> !flag.initial().equals("0");
+            case TEXT -> !flag.initial().isEmpty() && !flag.initial().equals("0");
+            case LIST, DURATION -> true;
+        };
         return tells ? " (default " + flag.initial() + ")" : "";
     }
 }

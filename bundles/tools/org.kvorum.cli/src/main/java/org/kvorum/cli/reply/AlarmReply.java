@@ -20,8 +20,9 @@ public record AlarmReply(AlarmResponse protobuf) implements Reply {
     @Override
     public void fields(Fields fields) {
         fields.header(protobuf.getHeader());
-        protobuf.getAlarmsList().forEach(alarm -> fields.id("MemberID", alarm.getMemberID())
-                .plain("AlarmType", alarm.getAlarm())
-                .blank());
+        protobuf.getAlarmsList()
+                .forEach(alarm -> fields.id("MemberID", alarm.getMemberID())
+                        .plain("AlarmType", alarm.getAlarm())
+                        .blank());
     }
 }

@@ -83,10 +83,10 @@ public final class ShellTerminal implements Closeable {
                 .println(shell.greeting() + "\nTab completes, Ctrl-C interrupts a command, and Ctrl-D " + ctrlD + ".");
         terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
         // a key that ends with a slash may continue
-        reader.setCompleter(
-                (unused, line, candidates) -> shell.candidates(line.words().subList(0, line.wordIndex()), line.word())
-                        .forEach(word -> candidates.add(
-                                new Candidate(word, word, null, null, null, null, !word.endsWith("/")))));
+        reader.setCompleter((unused, line, candidates) -> shell.candidates(
+                        line.words().subList(0, line.wordIndex()), line.word())
+                .forEach(word ->
+                        candidates.add(new Candidate(word, word, null, null, null, null, !word.endsWith("/")))));
         for (boolean more = true; more && !closed.getAsBoolean(); ) {
             try {
                 more = shell.execute(reader.readLine("kvorum> "), columns()) != ShellConnection.ENDED;

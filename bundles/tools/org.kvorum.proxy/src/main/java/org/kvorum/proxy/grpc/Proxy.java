@@ -87,8 +87,9 @@ final class Proxy implements AutoCloseable {
             members.failFast();
             if (!cluster.syncInterval().isZero()) {
                 var rpc = new RpcClient(members, Credentials.NONE, scheduler);
-                members.sync(cluster.syncInterval(), () -> rpc.clientUrls(CallOptions.within(SYNC_TIMEOUT))
-                        .thenApply(this::logIfChanged));
+                members.sync(
+                        cluster.syncInterval(),
+                        () -> rpc.clientUrls(CallOptions.within(SYNC_TIMEOUT)).thenApply(this::logIfChanged));
             }
             var services = new ProxyServices(keys, members, scheduler, telemetry.metrics());
             parts.push(services::close);

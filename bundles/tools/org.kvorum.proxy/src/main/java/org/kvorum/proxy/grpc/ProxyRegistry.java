@@ -65,9 +65,13 @@ final class ProxyRegistry implements AutoCloseable {
     }
 
     private static RecipeSupervisor<?> register(Client client, String key, Settings settings) {
-        return RecipeSupervisor.register(client, Put.of(key, value(settings)), settings.ttl(), error -> LOG.atWarn()
-                        .addKeyValue("error", error.getMessage())
-                        .log("failed to register this proxy; retrying"))
+        return RecipeSupervisor.register(
+                        client,
+                        Put.of(key, value(settings)),
+                        settings.ttl(),
+                        error -> LOG.atWarn()
+                                .addKeyValue("error", error.getMessage())
+                                .log("failed to register this proxy; retrying"))
                 .start(opened -> LOG.atInfo().addKeyValue("key", key).log("registered this proxy"));
     }
 

@@ -174,8 +174,9 @@ final class ProxySimulationTest {
         heal();
         var writes = nodes.stream().map(node -> put(node, any(KEYS))).toList();
         simulation.runFor(Duration.ofSeconds(10));
-        assertThat(writes).as("no leasing key is left behind").allSatisfy(write -> assertThat(write)
-                .isCompleted());
+        assertThat(writes)
+                .as("no leasing key is left behind")
+                .allSatisfy(write -> assertThat(write).isCompleted());
     }
 
     /** After the pause, the read comes before the timers and the events that would report the loss. */

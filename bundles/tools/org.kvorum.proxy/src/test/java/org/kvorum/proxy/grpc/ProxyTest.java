@@ -157,11 +157,12 @@ final class ProxyTest {
             long lease = leases.leaseGrant(
                             LeaseGrantRequest.newBuilder().setTTL(60).build())
                     .getID();
-            Stream.of(client, direct).forEach(channel -> KVGrpc.newBlockingStub(channel)
-                    .put(PutRequest.newBuilder()
-                            .setKey(bytes("leased"))
-                            .setLease(lease)
-                            .build()));
+            Stream.of(client, direct)
+                    .forEach(channel -> KVGrpc.newBlockingStub(channel)
+                            .put(PutRequest.newBuilder()
+                                    .setKey(bytes("leased"))
+                                    .setLease(lease)
+                                    .build()));
             var attached = leases.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
                     .setID(lease)
                     .setKeys(true)

@@ -117,8 +117,9 @@ final class Contenders {
         /** After an error, the next round tries again. */
         private void list() {
             if (sweepers.containsKey(lease)) {
-                var unused = leases.state(lease, true).thenAccept(state -> state.keys()
-                        .forEach(key -> name(key).ifPresent(name -> sweep(name, key))));
+                var unused = leases.state(lease, true)
+                        .thenAccept(state ->
+                                state.keys().forEach(key -> name(key).ifPresent(name -> sweep(name, key))));
                 runtime.scheduler().schedule(SWEEP_INTERVAL, this::list);
             }
         }
@@ -129,13 +130,20 @@ final class Contenders {
                     return;
                 }
             }
-            var unused = queue.read(key).thenAccept(found -> found.first().ifPresent(entry -> {
-                retain(key);
-                var unusedDeletion = release(
-                        key,
-                        new Contender(
-                                name, key, lease, entry.createRevision(), found.revision(), entry.value(), false));
-            }));
+            var unused = queue.read(key)
+                    .thenAccept(found -> found.first().ifPresent(entry -> {
+                        retain(key);
+                        var unusedDeletion = release(
+                                key,
+                                new Contender(
+                                        name,
+                                        key,
+                                        lease,
+                                        entry.createRevision(),
+                                        found.revision(),
+                                        entry.value(),
+                                        false));
+                    }));
         }
     }
 

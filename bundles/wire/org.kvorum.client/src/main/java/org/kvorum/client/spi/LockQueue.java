@@ -91,9 +91,10 @@ public final class LockQueue {
 
     /** Completes with the revision at which the key of a contender was found; empty if it is gone. */
     public CompletableFuture<Optional<Long>> find(Contender contender) {
-        return read(contender.key()).thenApply(found -> found.first()
-                .filter(entry -> entry.createRevision() == contender.createRevision())
-                .map(entry -> found.revision()));
+        return read(contender.key())
+                .thenApply(found -> found.first()
+                        .filter(entry -> entry.createRevision() == contender.createRevision())
+                        .map(entry -> found.revision()));
     }
 
     CompletableFuture<GetResult> read(Bytes key) {

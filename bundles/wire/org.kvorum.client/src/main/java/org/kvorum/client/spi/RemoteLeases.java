@@ -108,7 +108,9 @@ final class RemoteLeases extends AbstractLeases {
     @Override
     public CompletableFuture<List<Long>> all() {
         return calls.request(
-                ApiMethod.LEASE_LEASES, new WireWriter(0), response -> WireReader.findAll(2, response).stream()
+                ApiMethod.LEASE_LEASES,
+                new WireWriter(0),
+                response -> WireReader.findAll(2, response).stream()
                         .map(lease -> WireReader.findNumber(1, lease))
                         .toList());
     }

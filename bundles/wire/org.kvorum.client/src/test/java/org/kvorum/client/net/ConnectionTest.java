@@ -236,14 +236,16 @@ final class ConnectionTest {
         try (var peer = new Peer("")) {
             peer.next(Frames.HEADERS);
             peer.respond(1, data);
-            assertThat(failure(call)).hasMessageContaining(reason).matches(error -> Errors.of(error)
-                    .isIndeterminate());
+            assertThat(failure(call))
+                    .hasMessageContaining(reason)
+                    .matches(error -> Errors.of(error).isIndeterminate());
 
             var next = client.call(ApiMethod.PUT, REQUEST, PATIENT);
             peer.next(Frames.HEADERS);
             peer.headers(3, Frames.END_STREAM, ":status", "200", "grpc-status", "3", "grpc-message", "%C3%A4 100%");
-            assertThat(failure(next)).hasMessage("\u00e4 100%").matches(error -> !Errors.of(error)
-                    .isIndeterminate());
+            assertThat(failure(next))
+                    .hasMessage("\u00e4 100%")
+                    .matches(error -> !Errors.of(error).isIndeterminate());
         }
     }
 

@@ -173,15 +173,14 @@ final class RequestHead {
             }
             value = 10 * value + digit;
         }
-        var unit =
-                switch (text.charAt(text.length() - 1)) {
-                    case 'H' -> TimeUnit.HOURS;
-                    case 'M' -> TimeUnit.MINUTES;
-                    case 'S' -> TimeUnit.SECONDS;
-                    case 'm' -> TimeUnit.MILLISECONDS;
-                    case 'u' -> TimeUnit.MICROSECONDS;
-                    default -> TimeUnit.NANOSECONDS;
-                };
+        var unit = switch (text.charAt(text.length() - 1)) {
+            case 'H' -> TimeUnit.HOURS;
+            case 'M' -> TimeUnit.MINUTES;
+            case 'S' -> TimeUnit.SECONDS;
+            case 'm' -> TimeUnit.MILLISECONDS;
+            case 'u' -> TimeUnit.MICROSECONDS;
+            default -> TimeUnit.NANOSECONDS;
+        };
         // At least one nanosecond, because 0 means no limit.
         return Math.max(1, Math.min(TIMEOUT_NANOS_MAX, unit.toNanos(value)));
     }

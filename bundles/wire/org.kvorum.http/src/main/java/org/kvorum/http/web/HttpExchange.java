@@ -150,8 +150,9 @@ public final class HttpExchange {
 
     /** See {@link WebRequest#certificateName}. */
     public Optional<String> certificateName() {
-        return session().filter(CertificateNames::hasCertificate).map(session -> CertificateNames.commonName(session)
-                .orElse(""));
+        return session()
+                .filter(CertificateNames::hasCertificate)
+                .map(session -> CertificateNames.commonName(session).orElse(""));
     }
 
     /** Returns the request without its body. */

@@ -103,8 +103,9 @@ final class HeaderReaderTest {
                 "4184ffffffff"
             })
     void refusesMalformedBlocks(String block) {
-        assertThatThrownBy(() -> read(block)).isInstanceOfSatisfying(Http2Error.class, error -> assertThat(error.code())
-                .isEqualTo(Http2Error.COMPRESSION));
+        assertThatThrownBy(() -> read(block))
+                .isInstanceOfSatisfying(
+                        Http2Error.class, error -> assertThat(error.code()).isEqualTo(Http2Error.COMPRESSION));
     }
 
     /** One byte stands for a field of 4,000 bytes, so a small block can describe a lot of memory. */

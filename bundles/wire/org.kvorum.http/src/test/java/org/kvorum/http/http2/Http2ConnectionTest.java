@@ -142,8 +142,9 @@ final class Http2ConnectionTest {
             client.send(stream.readBytes(Math.min(piece, stream.readableBytes())));
         }
 
-        assertThat(calls).hasSize(20).allSatisfy(call -> assertThat(call.events)
-                .containsExactly("message", "half-close"));
+        assertThat(calls)
+                .hasSize(20)
+                .allSatisfy(call -> assertThat(call.events).containsExactly("message", "half-close"));
         assertThat(calls).extracting(call -> call.messages.get(0)).isEqualTo(expected);
     }
 

@@ -89,8 +89,9 @@ final class BackupStartTest {
             member.start();
             member.awaitLine("saved a snapshot to the backup", TIMEOUT);
             long revision = put();
-            await("the backup", () -> Optional.of(revision)
-                    .filter(wanted -> StoredChunk.reach(s3.directory("p"), wanted)));
+            await(
+                    "the backup",
+                    () -> Optional.of(revision).filter(wanted -> StoredChunk.reach(s3.directory("p"), wanted)));
             member.terminate();
             assertThat(tokens).isNotEmpty().allMatch(form -> form.contains("WebIdentityToken=of-the-pod"));
             assertIsQuiet(member);

@@ -147,24 +147,22 @@ final class Calls {
         if (events == Events.PAST_DELETION) {
             fixture.deleteAll();
         }
-        Consumers.Change change =
-                switch (events) {
-                    case NEW_WRITES -> fixture::rewrite;
-                    case NEW_DELETION -> fixture::deleteAll;
-                    case PAST_WRITES, PAST_DELETION -> Consumers.Change.NONE;
-                };
+        Consumers.Change change = switch (events) {
+            case NEW_WRITES -> fixture::rewrite;
+            case NEW_DELETION -> fixture::deleteAll;
+            case PAST_WRITES, PAST_DELETION -> Consumers.Change.NONE;
+        };
         boolean writes = events == Events.PAST_WRITES || events == Events.NEW_WRITES;
         var filters = create.getFiltersList();
         long puts = writes && !filters.contains(WatchCreateRequest.FilterType.NOPUT) ? data.puts() : 0;
         long deletions = writes ? data.deletions() : data.keys();
         long expected = puts + (filters.contains(WatchCreateRequest.FilterType.NODELETE) ? 0 : deletions);
         // Each value that is gone at the end was the previous value of one event.
-        long previousBytes =
-                switch (events) {
-                    case PAST_WRITES -> data.writtenBytes() - data.liveBytes();
-                    case NEW_WRITES -> data.writtenBytes();
-                    case PAST_DELETION, NEW_DELETION -> data.liveBytes();
-                };
+        long previousBytes = switch (events) {
+            case PAST_WRITES -> data.writtenBytes() - data.liveBytes();
+            case NEW_WRITES -> data.writtenBytes();
+            case PAST_DELETION, NEW_DELETION -> data.liveBytes();
+        };
         var request = route.request(
                 fixture,
                 ApiMethod.WATCH,

@@ -79,12 +79,11 @@ final class FullHeapTest {
             }
         }
         for (var part : Part.values()) {
-            var engines =
-                    switch (part) {
-                        case KEYS -> Search.ENGINES;
-                        case LEASED -> List.of("bbolt");
-                        case VALUES -> List.of("memory");
-                    };
+            var engines = switch (part) {
+                case KEYS -> Search.ENGINES;
+                case LEASED -> List.of("bbolt");
+                case VALUES -> List.of("memory");
+            };
             for (var engine : engines) {
                 for (int size : SIZES) {
                     var name = "512/" + engine + "/" + Search.name(part) + "/" + size;
@@ -154,8 +153,9 @@ final class FullHeapTest {
             deleteRanges(fixture, 0);
             fixture.crash();
             learner.start();
-            fixture.await("the full snapshot", () -> learner.log().stream()
-                    .anyMatch(line -> line.contains("applied snapshot")));
+            fixture.await(
+                    "the full snapshot",
+                    () -> learner.log().stream().anyMatch(line -> line.contains("applied snapshot")));
             assertThat(Fixture.count(ports[0])).isEqualTo(Fixture.count(fixture.port()));
             learner.terminate();
         }

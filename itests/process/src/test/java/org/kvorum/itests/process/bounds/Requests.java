@@ -119,7 +119,9 @@ final class Requests {
         return variants(field.getMessageType(), root).stream().flatMap(inner -> {
             var one = new Option(field.getName() + inner.options(), field, inner.builder()::apply);
             var many = new Option(
-                    one.name() + ".repeated", field, (data, unused) -> IntStream.range(0, Data.TXN_OPERATIONS_MAX)
+                    one.name() + ".repeated",
+                    field,
+                    (data, unused) -> IntStream.range(0, Data.TXN_OPERATIONS_MAX)
                             .mapToObj(rank -> inner.builder().apply(data, rank))
                             .toList());
             return field.isRepeated() ? Stream.of(one, many) : Stream.of(one);

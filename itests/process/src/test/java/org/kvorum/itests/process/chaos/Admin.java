@@ -28,18 +28,25 @@ final class Admin {
     private Admin() {}
 
     static Optional<StatusResponse> status(ClusterMember member) {
-        return ask(member, channel -> timed(MaintenanceGrpc.newBlockingStub(channel), DEADLINE_MILLIS)
-                .status(StatusRequest.getDefaultInstance()));
+        return ask(
+                member,
+                channel -> timed(MaintenanceGrpc.newBlockingStub(channel), DEADLINE_MILLIS)
+                        .status(StatusRequest.getDefaultInstance()));
     }
 
     static void moveLeader(ClusterMember leader, long to) {
-        ask(leader, channel -> timed(MaintenanceGrpc.newBlockingStub(channel), DEADLINE_MILLIS)
-                .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(to).build()));
+        ask(
+                leader,
+                channel -> timed(MaintenanceGrpc.newBlockingStub(channel), DEADLINE_MILLIS)
+                        .moveLeader(
+                                MoveLeaderRequest.newBuilder().setTargetID(to).build()));
     }
 
     static Optional<HashKVResponse> hash(ClusterMember member, long revision) {
-        return ask(member, channel -> timed(MaintenanceGrpc.newBlockingStub(channel), LONG_DEADLINE_MILLIS)
-                .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()));
+        return ask(
+                member,
+                channel -> timed(MaintenanceGrpc.newBlockingStub(channel), LONG_DEADLINE_MILLIS)
+                        .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()));
     }
 
     /** Returns the member's revision and all keys except those of {@link Churn}, or empty if it does not answer. */

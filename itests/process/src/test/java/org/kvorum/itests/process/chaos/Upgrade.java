@@ -95,8 +95,9 @@ final class Upgrade {
             // The leader still has the other version.
             lead(cluster, cluster.member(2));
             long compacted = index(cluster.member(2)) + CATCH_UP_ENTRIES + 2 * SNAPSHOT_ENTRIES;
-            KvorumCluster.await("the log to be compacted", () -> Optional.of(index(cluster.member(2)))
-                    .filter(index -> index > compacted));
+            KvorumCluster.await(
+                    "the log to be compacted",
+                    () -> Optional.of(index(cluster.member(2))).filter(index -> index > compacted));
         }
         member.start();
         cluster.awaitHealthy();

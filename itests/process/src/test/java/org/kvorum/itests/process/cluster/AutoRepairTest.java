@@ -156,8 +156,10 @@ class AutoRepairTest {
     /** Declines once, and then confirms. Returns the output. */
     private String approve(ClusterMember member) throws Exception {
         var other = cluster.anyBut(member);
-        await("the request", () -> Optional.of(other.kvorumctl("no", "repair", "approve", member.name()))
-                .filter(output -> output.contains("not confirmed")));
+        await(
+                "the request",
+                () -> Optional.of(other.kvorumctl("no", "repair", "approve", member.name()))
+                        .filter(output -> output.contains("not confirmed")));
         assertThat(member.hasLogged("remove-old-id")).isFalse();
         var output = other.kvorumctl("yes", "repair", "approve", member.name());
         assertThat(output).contains("Approved");
@@ -286,9 +288,11 @@ class AutoRepairTest {
             empty.forEach(ClusterMember::spawn);
 
             for (var member : empty) {
-                await("a line that names only the third member", () -> member.process().log().stream()
-                        .filter(line -> line.contains(WAITS) && line.contains("waiting for m3"))
-                        .findAny());
+                await(
+                        "a line that names only the third member",
+                        () -> member.process().log().stream()
+                                .filter(line -> line.contains(WAITS) && line.contains("waiting for m3"))
+                                .findAny());
             }
             MemberProcess.pause(WHILE);
 

@@ -28,8 +28,11 @@ class ChartRollOutTest {
             first.process().terminate();
             var volume = Files.move(first.unit().dataDirectory(), directory.resolve("volume"));
             first.spawn();
-            KvorumCluster.await("its decision", () -> Optional.of(first)
-                    .filter(member -> member.hasLogged("repair approve m3") || member.hasLogged("remove-old-id")));
+            KvorumCluster.await(
+                    "its decision",
+                    () -> Optional.of(first)
+                            .filter(member ->
+                                    member.hasLogged("repair approve m3") || member.hasLogged("remove-old-id")));
             assertThat(first.hasLogged("remove-old-id"))
                     .as("it gives up its volume")
                     .isFalse();

@@ -157,8 +157,9 @@ class DisasterTest {
     }
 
     private void awaitBackupOf(long revision) {
-        await("revision " + revision + " in the backup", () -> Optional.of(true)
-                .filter(any -> StoredChunk.reach(s3.directory(PREFIX), revision)));
+        await(
+                "revision " + revision + " in the backup",
+                () -> Optional.of(true).filter(any -> StoredChunk.reach(s3.directory(PREFIX), revision)));
     }
 
     @AfterAll

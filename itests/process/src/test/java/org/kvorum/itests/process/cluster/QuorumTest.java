@@ -40,8 +40,10 @@ class QuorumTest {
             var waiting = cluster.member(0);
             waiting.spawn();
             other.startAll();
-            Await.every(100).until("the client port", () -> waiting.kvorumctl("", "endpoint", "status")
-                    .contains("no leader"));
+            Await.every(100)
+                    .until(
+                            "the client port",
+                            () -> waiting.kvorumctl("", "endpoint", "status").contains("no leader"));
             var urls = new String[] {waiting.clientUrl(), other.member(0).clientUrl()};
             try (var client = Client.builder()
                     .endpoints(urls)

@@ -24,9 +24,11 @@ final class RestoreAtStartTest {
                 directory, 2, "--auto-repair", "--restore-if-empty", "--backup-to=file://" + backup)) {
             long revision = Asked.putSoon(cluster.member(0), "account", "100");
             long index = KvorumCluster.status(cluster.member(0)).getRaftIndex();
-            await("a snapshot and the key in the backup", () -> Optional.of(0 < lastIndex(backup, "snapshots"))
-                    .filter(snapshot ->
-                            snapshot && index <= Math.max(lastIndex(backup, "snapshots"), lastIndex(backup, "log"))));
+            await(
+                    "a snapshot and the key in the backup",
+                    () -> Optional.of(0 < lastIndex(backup, "snapshots"))
+                            .filter(snapshot -> snapshot
+                                    && index <= Math.max(lastIndex(backup, "snapshots"), lastIndex(backup, "log"))));
             for (var member : cluster.members()) {
                 member.kill();
                 member.wipe();

@@ -111,7 +111,8 @@ final class UnknownTimeTest {
     }
 
     private static void awaitBackup(Path backup, long revision) {
-        await("revision " + revision + " in the backup", () -> Optional.of(revision)
-                .filter(wanted -> StoredChunk.reach(backup, wanted)));
+        await(
+                "revision " + revision + " in the backup",
+                () -> Optional.of(revision).filter(wanted -> StoredChunk.reach(backup, wanted)));
     }
 }

@@ -104,9 +104,10 @@ final class ConsoleCertificatesTest {
         openWebSocket(page, page.url()).abort();
         assertThatThrownBy(() -> openWebSocket(page, foreign))
                 .cause()
-                .isInstanceOfSatisfying(WebSocketHandshakeException.class, refused -> assertThat(
-                                refused.getResponse().statusCode())
-                        .isEqualTo(403));
+                .isInstanceOfSatisfying(
+                        WebSocketHandshakeException.class,
+                        refused ->
+                                assertThat(refused.getResponse().statusCode()).isEqualTo(403));
     }
 
     @Test
@@ -160,8 +161,10 @@ final class ConsoleCertificatesTest {
     }
 
     private static void awaitHealthyMembers(PageClient page) {
-        await("healthy members", () -> Optional.of(texts(page.data("health"), "members", "state"))
-                .filter(List.of("healthy", "healthy")::equals));
+        await(
+                "healthy members",
+                () -> Optional.of(texts(page.data("health"), "members", "state"))
+                        .filter(List.of("healthy", "healthy")::equals));
     }
 
     private static int statusFrom(PageClient page, String origin, String site) {

@@ -260,8 +260,10 @@ final class ConsoleClusterTest {
         var root = anonymous.as("root", "root");
         token = root.token();
 
-        var health = await("the prefixes", () -> Optional.of(root.data("health"))
-                .filter(got -> got.toString().contains("/secret/")));
+        var health = await(
+                "the prefixes",
+                () -> Optional.of(root.data("health"))
+                        .filter(got -> got.toString().contains("/secret/")));
         assertThat(health.getAsJsonObject("space").get("limit").getAsString()).isEqualTo("quota");
         assertThat(texts(health, "members", "state")).containsOnly("healthy");
         assertThat(eve.data("health").toString()).contains("quota").doesNotContain("secret");
@@ -304,8 +306,10 @@ final class ConsoleClusterTest {
 
         long before = System.currentTimeMillis();
         cluster.member(2).kill();
-        await("the lost majority", () -> Optional.of(page.data("health"))
-                .filter(health -> health.get("verdict").getAsString().equals("quorum-lost")));
+        await(
+                "the lost majority",
+                () -> Optional.of(page.data("health"))
+                        .filter(health -> health.get("verdict").getAsString().equals("quorum-lost")));
         awaitEvent(page, "No leader (seen by m1)", before);
     }
 
@@ -353,11 +357,13 @@ final class ConsoleClusterTest {
 
     /** Waits for events with a text, which must have happened since a time. */
     private static List<JsonObject> awaitEvent(PageClient page, String text, long since) {
-        var events = await(text, () -> Optional.of(objects(page.data("health"), "events").stream()
-                        .filter(event -> event.get("text").getAsString().contains(text)
-                                && event.get("time").getAsLong() >= since)
-                        .toList())
-                .filter(found -> !found.isEmpty()));
+        var events = await(
+                text,
+                () -> Optional.of(objects(page.data("health"), "events").stream()
+                                .filter(event -> event.get("text").getAsString().contains(text)
+                                        && event.get("time").getAsLong() >= since)
+                                .toList())
+                        .filter(found -> !found.isEmpty()));
         assertThat(events).allMatch(event -> event.get("time").getAsLong() <= System.currentTimeMillis());
         return events;
     }

@@ -481,10 +481,13 @@ final class ConsoleContentTest {
     }
 
     private JsonObject awaitBackupOf(long revision) {
-        return await("the backup", () -> Optional.of(root.ask("data/backups"))
-                .filter(backups -> objects(backups, "timelines").stream()
-                        .flatMap(timeline -> objects(timeline, "spans").stream())
-                        .anyMatch(span -> revision <= span.get("lastRevision").getAsLong())));
+        return await(
+                "the backup",
+                () -> Optional.of(root.ask("data/backups"))
+                        .filter(backups -> objects(backups, "timelines").stream()
+                                .flatMap(timeline -> objects(timeline, "spans").stream())
+                                .anyMatch(span ->
+                                        revision <= span.get("lastRevision").getAsLong())));
     }
 
     private static String position(JsonElement listed) {
@@ -560,8 +563,10 @@ final class ConsoleContentTest {
     @Test
     void thePlatformHasBundlesEnginesAndTheProblemsOfPlugins() throws Exception {
         Files.writeString(directory.resolve("plugins/broken.jar"), "no jar");
-        var platform = await("the plugin", () -> Optional.of(root.ask("data/platform"))
-                .filter(reply -> !objects(reply, "plugins").isEmpty()));
+        var platform = await(
+                "the plugin",
+                () -> Optional.of(root.ask("data/platform"))
+                        .filter(reply -> !objects(reply, "plugins").isEmpty()));
         assertThat(objects(platform, "plugins"))
                 .map(plugin -> fields(plugin, "file", "state", "problem"))
                 .singleElement()

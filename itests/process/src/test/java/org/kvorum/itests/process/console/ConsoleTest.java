@@ -350,11 +350,13 @@ final class ConsoleTest {
 
     private void awaitWatchers(int count) {
         var line = "etcd_debugging_mvcc_watcher_total " + count;
-        KvorumCluster.await(line, () -> ConsolePages.request(member, "/metrics")
-                .body()
-                .lines()
-                .filter(line::equals)
-                .findFirst());
+        KvorumCluster.await(
+                line,
+                () -> ConsolePages.request(member, "/metrics")
+                        .body()
+                        .lines()
+                        .filter(line::equals)
+                        .findFirst());
     }
 
     @Test

@@ -32,8 +32,10 @@ record ConsoleUser(HttpClient http, String url, String token) {
         var reply = json(http.send(request.build(), HttpResponse.BodyHandlers.ofString()));
         var session = HttpRequest.newBuilder(URI.create(url + "/console/data/session"))
                 .build();
-        await("the console", () -> Optional.of(get(http.sendAsync(session, HttpResponse.BodyHandlers.discarding())))
-                .filter(response -> response.statusCode() == 200));
+        await(
+                "the console",
+                () -> Optional.of(get(http.sendAsync(session, HttpResponse.BodyHandlers.discarding())))
+                        .filter(response -> response.statusCode() == 200));
         return new ConsoleUser(http, url, reply.get("token").getAsString());
     }
 

@@ -58,8 +58,9 @@ final class SecretsTest {
                     "TLS key",
                     Files.readAllLines(directory.resolve("data/fixtures/peer/key.pem"))
                             .get(1));
-            await("the console", () -> Optional.of(anonymous.read("session"))
-                    .filter(response -> response.statusCode() == 200));
+            await(
+                    "the console",
+                    () -> Optional.of(anonymous.read("session")).filter(response -> response.statusCode() == 200));
             var root = logIn(anonymous);
             readShell();
             readPages(root);

@@ -78,8 +78,9 @@ final class ChartLife {
                     .filteredOn(log -> log.contains("they have no data; waiting for kvorum-"))
                     .hasSize(2);
         });
-        node.await("they are alive", () -> assertThat(node.podsThatPassed("Liveness"))
-                .isEqualTo(2));
+        node.await(
+                "they are alive",
+                () -> assertThat(node.podsThatPassed("Liveness")).isEqualTo(2));
         assertThat(node.podsThatPassed("Readiness")).isZero();
     }
 
@@ -129,9 +130,13 @@ final class ChartLife {
                         .filter(line -> line.startsWith("kvorum_backup_"))
                         .toList());
             }
-            assertThat(metrics).anySatisfy(lines -> assertThat(lines)
-                    .contains("kvorum_backup_writing 1", "kvorum_backup_lag_seconds 0", "kvorum_backup_problems 0")
-                    .doesNotContain("kvorum_backup_last_snapshot_timestamp_seconds 0"));
+            assertThat(metrics)
+                    .anySatisfy(lines -> assertThat(lines)
+                            .contains(
+                                    "kvorum_backup_writing 1",
+                                    "kvorum_backup_lag_seconds 0",
+                                    "kvorum_backup_problems 0")
+                            .doesNotContain("kvorum_backup_last_snapshot_timestamp_seconds 0"));
         });
     }
 
@@ -196,8 +201,9 @@ final class ChartLife {
     private void evict(Release release) throws IOException, InterruptedException {
         var voters = release.voters();
         var pod = Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
-        node.await("the budget allows one eviction", () -> assertThat(evict("kvorum-tls-0"))
-                .isEqualTo(201));
+        node.await(
+                "the budget allows one eviction",
+                () -> assertThat(evict("kvorum-tls-0")).isEqualTo(201));
         assertThat(evict("kvorum-tls-1")).as("a second eviction").isEqualTo(429);
         release.writeUntilNew(pod);
         release.awaitHealthy("a new address", 3);
@@ -223,9 +229,10 @@ final class ChartLife {
 
     /** As in helm.md: the command runs in another pod, which is ready. It fails until the member has asked. */
     private void approve(Release release, String member) {
-        node.await("an operator gives up the volume of " + member, () -> assertThat(
-                        release.exec(1, "echo yes | " + TLS_ETCDCTL + " repair approve " + member))
-                .contains("Approved"));
+        node.await(
+                "an operator gives up the volume of " + member,
+                () -> assertThat(release.exec(1, "echo yes | " + TLS_ETCDCTL + " repair approve " + member))
+                        .contains("Approved"));
     }
 
     private void defineCertificates() throws IOException, InterruptedException {

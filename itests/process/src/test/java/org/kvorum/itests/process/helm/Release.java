@@ -66,8 +66,9 @@ final class Release {
     void uninstall() throws IOException, InterruptedException {
         var result = helm("uninstall", name);
         assertThat(result.status()).as(result.output()).isZero();
-        node.await(name + " is uninstalled, after " + acknowledged.size() + " checked writes", () -> assertThat(pods())
-                .isEmpty());
+        node.await(
+                name + " is uninstalled, after " + acknowledged.size() + " checked writes",
+                () -> assertThat(pods()).isEmpty());
     }
 
     /** Waits until other pods have replaced these. */

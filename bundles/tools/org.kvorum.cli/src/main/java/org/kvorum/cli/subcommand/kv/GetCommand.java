@@ -113,29 +113,26 @@ public final class GetCommand implements CommandHandler {
 
     private static void sort(RangeRequest.Builder request, Values flags) {
         String order = flags.text("order");
-        RangeRequest.SortOrder sortOrder =
-                switch (order.toUpperCase(Locale.ROOT)) {
-                    case "ASCEND" -> RangeRequest.SortOrder.ASCEND;
-                    case "DESCEND" -> RangeRequest.SortOrder.DESCEND;
-                    case "" -> RangeRequest.SortOrder.NONE;
-                    default ->
-                        throw new CommandFailure(
-                                CommandFailure.BAD_FEATURE,
-                                "--order must be ASCEND or DESCEND, not " + GoQuote.quote(order));
-                };
+        RangeRequest.SortOrder sortOrder = switch (order.toUpperCase(Locale.ROOT)) {
+            case "ASCEND" -> RangeRequest.SortOrder.ASCEND;
+            case "DESCEND" -> RangeRequest.SortOrder.DESCEND;
+            case "" -> RangeRequest.SortOrder.NONE;
+            default ->
+                throw new CommandFailure(
+                        CommandFailure.BAD_FEATURE, "--order must be ASCEND or DESCEND, not " + GoQuote.quote(order));
+        };
         String by = flags.text("sort-by");
-        RangeRequest.SortTarget target =
-                switch (by.toUpperCase(Locale.ROOT)) {
-                    case "CREATE" -> RangeRequest.SortTarget.CREATE;
-                    case "KEY", "" -> RangeRequest.SortTarget.KEY;
-                    case "MODIFY" -> RangeRequest.SortTarget.MOD;
-                    case "VALUE" -> RangeRequest.SortTarget.VALUE;
-                    case "VERSION" -> RangeRequest.SortTarget.VERSION;
-                    default ->
-                        throw new CommandFailure(
-                                CommandFailure.BAD_FEATURE,
-                                "--sort-by must be CREATE, KEY, MODIFY, VALUE or VERSION, not " + GoQuote.quote(by));
-                };
+        RangeRequest.SortTarget target = switch (by.toUpperCase(Locale.ROOT)) {
+            case "CREATE" -> RangeRequest.SortTarget.CREATE;
+            case "KEY", "" -> RangeRequest.SortTarget.KEY;
+            case "MODIFY" -> RangeRequest.SortTarget.MOD;
+            case "VALUE" -> RangeRequest.SortTarget.VALUE;
+            case "VERSION" -> RangeRequest.SortTarget.VERSION;
+            default ->
+                throw new CommandFailure(
+                        CommandFailure.BAD_FEATURE,
+                        "--sort-by must be CREATE, KEY, MODIFY, VALUE or VERSION, not " + GoQuote.quote(by));
+        };
         // the server returns keys in ascending order by default
         boolean byDefault = target == RangeRequest.SortTarget.KEY && sortOrder == RangeRequest.SortOrder.ASCEND;
         request.setSortTarget(target).setSortOrder(byDefault ? RangeRequest.SortOrder.NONE : sortOrder);

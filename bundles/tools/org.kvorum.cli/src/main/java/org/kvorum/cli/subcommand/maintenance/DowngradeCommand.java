@@ -62,12 +62,11 @@ public final class DowngradeCommand {
                         .setAction(action)
                         .setVersion(version)
                         .build());
-        String what =
-                switch (action) {
-                    case ENABLE -> "enable";
-                    case CANCEL -> "cancel";
-                    default -> "validate";
-                };
+        String what = switch (action) {
+            case ENABLE -> "enable";
+            case CANCEL -> "cancel";
+            default -> "validate";
+        };
         call.show(new LinesReply(
                 response, List.of("Downgrade " + what + " success, cluster version " + response.getVersion())));
         return 0;

@@ -58,8 +58,9 @@ final class DoctorFaultsTest {
                         })
                         .names("^member m3: Unreachable")
                         .recovery(c -> c.m(3).start()),
-                fault("two members stop", c -> Stream.of(2, 3)
-                                .forEach(m -> c.m(m).server.close()))
+                fault(
+                                "two members stop",
+                                c -> Stream.of(2, 3).forEach(m -> c.m(m).server.close()))
                         .names(
                                 "^quorum : .*most recent data is m1",
                                 "^member m2: Unreachable",
@@ -314,8 +315,9 @@ final class DoctorFaultsTest {
                         cluster,
                         "during",
                         found -> found.stream().allMatch(finding -> matches(allowed, finding))
-                                && causes.stream().allMatch(cause -> found.stream()
-                                        .anyMatch(finding -> matches(List.of(cause), finding))));
+                                && causes.stream()
+                                        .allMatch(cause ->
+                                                found.stream().anyMatch(finding -> matches(List.of(cause), finding))));
                 recovery.run(cluster);
                 await(cluster, "after", List::isEmpty);
                 last.run(cluster);

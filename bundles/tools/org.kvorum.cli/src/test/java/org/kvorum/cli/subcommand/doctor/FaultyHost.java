@@ -78,8 +78,8 @@ public final class FaultyHost implements Environment {
     }
 
     private static <T> T intercepted(Class<T> type, T target, Interceptor interceptor) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     try {
                         return interceptor.call(method.getName(), arguments, () -> method.invoke(target, arguments));
                     } catch (InvocationTargetException e) {

@@ -165,9 +165,10 @@ final class HistoryOfMemberTest extends HistoryContract {
     private static void awaitBackup(KvorumServer server) throws Exception {
         var keys = member(server).keys();
         var latest = new BackupRange(KeyRange.single(Bytes.utf8("k")), 1, new RecoveryTarget.Latest());
-        Await.every(20).until(() -> keys.rangeBackup(latest, Caller.process())
-                .handle((rows, failure) -> failure == null && rows.revision() == keys.revision())
-                .get());
+        Await.every(20)
+                .until(() -> keys.rangeBackup(latest, Caller.process())
+                        .handle((rows, failure) -> failure == null && rows.revision() == keys.revision())
+                        .get());
     }
 
     @Test

@@ -47,7 +47,8 @@ final class MemberArgumentTest {
     })
     void anAmbiguousOrUnknownNameIsRefused(String text, String error) {
         assertThatThrownBy(() -> MemberArgument.id(text, MEMBERS))
-                .isInstanceOfSatisfying(CommandFailure.class, failure -> assertThat(failure.text())
-                        .contains(error));
+                .isInstanceOfSatisfying(
+                        CommandFailure.class,
+                        failure -> assertThat(failure.text()).contains(error));
     }
 }
