@@ -107,7 +107,7 @@ class OfflineToolTest {
             var member = cluster.first(Kind.KVORUM);
             var data = directory.resolve(member.name()).resolve("data");
             member.terminate();
-            member.setJavaOptions("-Djna.boot.library.name=missing -Djna.noclasspath=true");
+            member.setJavaOptions("-Djdk.internal.foreign.CABI=UNSUPPORTED");
             member.restart();
             assertThat(member.logged("flock is unavailable")).isPositive();
             etcdctl(member, "put before 1");
@@ -124,24 +124,6 @@ class OfflineToolTest {
             assertThat(member.logged("db was replaced by another program")).isPositive();
             member.restart();
             assertThat(etcdctl(member, "get a z --print-value-only")).endsWith(put.code() == 0 ? "2\n1\n" : "1\n");
-        }
-    }
-
-    @Test
-    void memberStartsWithoutFlockIfTheNativeLibraryOfJnaHasAnotherVersion() throws Exception {
-        var architecture = System.getProperty("os.arch").replace("amd64", "x86-64");
-        var library = kvorumutl.resolveSibling("../lib/jna/" + architecture + "/libjnidispatch.so");
-        var content = Files.readString(library, StandardCharsets.ISO_8859_1);
-        var older = content.replaceAll("(?<=\\x00)\\d\\.\\d\\.\\d(?=\\x00)", "1.0.0");
-        Files.writeString(directory.resolve("libjnidispatch.so"), older, StandardCharsets.ISO_8859_1);
-        try (var cluster = MixedCluster.found(directory, List.of(Kind.KVORUM))) {
-            var member = cluster.first(Kind.KVORUM);
-            member.terminate();
-            member.setJavaOptions("-Djna.boot.library.path=" + directory);
-            member.restart();
-
-            assertThat(member.logged("incompatible JNA native library")).isPositive();
-            etcdctl(member, "put key value");
         }
     }
 

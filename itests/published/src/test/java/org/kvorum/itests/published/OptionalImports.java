@@ -21,8 +21,6 @@ final class OptionalImports {
             Map.of("io.netty", "a client uses the sockets of the JDK", "org.slf4j", "a client logs by System.Logger"),
             "org.kvorum.sockets",
             Map.of("io.netty.channel.epoll", "NIO serves where the native transport is missing"),
-            "org.kvorum.env.system",
-            Map.of("com.sun.jna", "without flock, a member only notices that its database was replaced"),
             "org.kvorum.cli",
             Map.of("org.jline", "only Kvorum's own shell at a terminal needs it, not the commands in Karaf"),
             "org.kvorum.leader",

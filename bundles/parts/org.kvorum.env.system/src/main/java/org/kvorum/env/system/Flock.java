@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.env.system;
 
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout.PathElement;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
- * The lock that bbolt takes on Linux. On a local disk, it does not conflict with the JDK's locks. JDK 17 has no API for
- * it, so it needs JNA, which is optional. Closing it also releases this process's other lock on the file.
+ * The lock that bbolt takes on Linux. On a local disk, it does not conflict with the JDK's locks. The JDK has no API
+ * for it, so it calls the C library. Closing it also releases this process's other lock on the file.
  */
 final class Flock implements Closeable {
     private static final int O_RDWR = 2;
@@ -23,10 +28,12 @@ final class Flock implements Closeable {
     private static final int LOCK_UN = 8;
     private static final int EWOULDBLOCK = 11;
 
+    private final Libc libc;
     private final int descriptor;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Flock(int descriptor) {
+    private Flock(Libc libc, int descriptor) {
+        this.libc = libc;
         this.descriptor = descriptor;
     }
 
@@ -36,13 +43,10 @@ final class Flock implements Closeable {
             if ("Linux".equals(System.getProperty("os.name"))) {
                 return take(file);
             }
-        } catch (VirtualMachineError e) {
-            throw e;
-        } catch (IOException | Error e) {
-            // An application that embeds a member need not have JNA. For a native library of another version, JNA
-            // throws a plain Error.
+        } catch (IOException | IllegalCallerException | UnsupportedOperationException e) {
+            // The JVM of an application may deny native access.
             LoggerFactory.getLogger(Flock.class)
-                    .atLevel(e.getCause() instanceof ClassNotFoundException ? Level.INFO : Level.WARN)
+                    .atWarn()
                     .addKeyValue("path", file.toString())
                     .addKeyValue("reason", e.getMessage())
                     .log("flock is unavailable; run etcdutl on this database only while the member is stopped");
@@ -51,16 +55,16 @@ final class Flock implements Closeable {
     }
 
     private static @Nullable Flock take(Path file) throws IOException {
-        var name = Native.toByteArray(file.toAbsolutePath().toString(), System.getProperty("native.encoding"));
-        int descriptor = Libc.call("open", name, O_RDWR | O_CLOEXEC);
+        var libc = new Libc();
+        int descriptor = libc.open(file, O_RDWR | O_CLOEXEC);
         if (descriptor < 0) {
-            throw new IOException("open failed with errno " + Native.getLastError());
+            throw new IOException("open failed with errno " + -descriptor);
         }
-        if (Libc.call("flock", descriptor, LOCK_EX | LOCK_NB) == 0) {
-            return new Flock(descriptor);
+        int error = -libc.call("flock", descriptor, LOCK_EX | LOCK_NB);
+        if (error == 0) {
+            return new Flock(libc, descriptor);
         }
-        int error = Native.getLastError();
-        Libc.call("close", descriptor);
+        libc.call("close", descriptor, 0);
         if (error != EWOULDBLOCK) {
             throw new IOException("flock failed with errno " + error);
         }
@@ -71,18 +75,48 @@ final class Flock implements Closeable {
     public void close() throws IOException {
         if (closed.compareAndSet(false, true)) {
             // A child process that is just starting still shares the descriptor, and would keep the lock.
-            Libc.call("flock", descriptor, LOCK_UN);
-            if (Libc.call("close", descriptor) != 0) {
-                throw new IOException("close failed with errno " + Native.getLastError());
+            libc.call("flock", descriptor, LOCK_UN);
+            int error = -libc.call("close", descriptor, 0);
+            if (error != 0) {
+                throw new IOException("close failed with errno " + error);
             }
         }
     }
 
+    /**
+     * Calls functions with up to two arguments, which the 64-bit calling conventions of Linux pass in registers. They
+     * share one signature, because the JVM generates code for each signature while the member starts.
+     */
+    @SuppressWarnings("restricted")
     private static final class Libc {
-        private static final NativeLibrary PROCESS = NativeLibrary.getProcess();
+        private final Linker linker = Linker.nativeLinker();
+        private final MethodHandle downcall = linker.downcallHandle(
+                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT),
+                Linker.Option.captureCallState("errno"));
 
-        static int call(String function, Object... arguments) {
-            return PROCESS.getFunction(function).invokeInt(arguments);
+        int open(Path file, int flags) throws IOException {
+            var name = (file.toAbsolutePath() + "\0").getBytes(Charset.forName(System.getProperty("native.encoding")));
+            try (var arena = Arena.ofConfined()) {
+                return call(
+                        "open", arena.allocateFrom(ValueLayout.JAVA_BYTE, name).address(), flags);
+            }
+        }
+
+        /** Returns the result of the function, or the negated {@code errno} if it has failed. */
+        int call(String function, long first, int second) {
+            MemorySegment address = linker.defaultLookup().findOrThrow(function);
+            var layout = Linker.Option.captureStateLayout();
+            try (var arena = Arena.ofConfined()) {
+                MemorySegment state = arena.allocate(layout);
+                int result = (int) downcall.invokeExact(address, state, first, second);
+                return result < 0
+                        ? -state.get(ValueLayout.JAVA_INT, layout.byteOffset(PathElement.groupElement("errno")))
+                        : result;
+            } catch (RuntimeException | Error e) {
+                throw e;
+            } catch (Throwable e) {
+                throw new AssertionError("a downcall throws no checked exception", e);
+            }
         }
     }
 }

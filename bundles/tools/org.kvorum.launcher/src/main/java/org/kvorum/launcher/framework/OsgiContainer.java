@@ -330,8 +330,6 @@ public final class OsgiContainer {
             slot.invalidate();
             settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         }
-        // Only one class loader can load a native library, so all bundles get JNA from the class path.
-        settings.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, "com.sun.jna;com.sun.jna.ptr;version=5.19");
         settings.put("ds.cache.metadata", "true");
         // the slot has its own lock
         settings.put("felix.cache.locking", "false");
