@@ -49,14 +49,9 @@ class RedeploymentTest {
     public static final class Container {
         private Container() {}
 
-        private record Latest(String text) {}
-
         public static void main(String[] arguments) throws Exception {
 
             var loader = new WeakReference<>(deploy(arguments[0]));
-            // JDK 17 caches the last record class whose methods it has linked.
-            var latest = new Latest("");
-            var unused = latest.equals(new Latest(latest.toString() + latest.hashCode()));
             for (int round = 0; !loader.refersTo(null); round++) {
                 if (round == 300) {
                     throw new AssertionError("still reachable; threads: "

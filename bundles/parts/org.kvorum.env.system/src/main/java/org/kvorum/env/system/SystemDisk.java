@@ -5,7 +5,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -65,14 +64,6 @@ final class SystemDisk implements Disk {
             return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
         } catch (NoSuchFileException e) {
             return Optional.empty();
-        } catch (AccessDeniedException e) {
-            throw e;
-        } catch (FileSystemException e) {
-            // JDK 17 has no type of exception for a path below a regular file.
-            if (path.getParent() == null || isDirectory(path.getParent())) {
-                throw e;
-            }
-            return Optional.empty();
         }
     }
 
@@ -110,7 +101,7 @@ final class SystemDisk implements Disk {
                 }
             }
             names.sort(null);
-            return names;
+            return List.copyOf(names);
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (DirectoryIteratorException e) {
@@ -381,7 +372,7 @@ final class SystemDisk implements Disk {
         return FileChannel.open(file, all, PortableFiles.privateFile(file));
     }
 
-    /** JDK 25 reports a path below a regular file as missing. That is an error, as with JDK 17 and the other calls. */
+    /** The JDK reports a path below a regular file as missing. Here it is an error, as in the other calls. */
     private static BasicFileAttributes attributes(Path file) throws IOException {
         try {
             return Files.readAttributes(file, BasicFileAttributes.class);

@@ -5,15 +5,13 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.KvorumException;
@@ -45,45 +43,12 @@ final class SystemScheduler implements Scheduler {
         timers.allowCoreThreadTimeOut(true);
     }
 
-    /**
-     * Accepts a task only for an idle thread, so that the pool starts another thread instead of queueing it. In JDK 17,
-     * a thread that polls a {@code LinkedTransferQueue} can spin forever.
-     */
+    /** Accepts a task only for an idle thread, so that the pool starts another thread instead of queueing it. */
     @SuppressWarnings("serial") // never serialized
-    private static final class HandOffQueue extends LinkedBlockingQueue<Runnable> {
-        private final ReentrantLock lock = new ReentrantLock();
-        private final Condition added = lock.newCondition();
-        private int idle;
-
+    private static final class HandOffQueue extends LinkedTransferQueue<Runnable> {
         @Override
         public boolean offer(Runnable task) {
-            return enqueue(task, false);
-        }
-
-        boolean enqueue(Runnable task, boolean always) {
-            lock.lock();
-            try {
-                added.signal();
-                return (always || size() < idle) && super.offer(task);
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        @Override
-        public @Nullable Runnable poll(long timeout, TimeUnit unit) throws InterruptedException {
-            lock.lock();
-            try {
-                idle++;
-                long nanos = unit.toNanos(timeout);
-                while (isEmpty() && 0 < nanos) {
-                    nanos = added.awaitNanos(nanos);
-                }
-                return poll();
-            } finally {
-                idle--;
-                lock.unlock();
-            }
+            return tryTransfer(task);
         }
     }
 
@@ -92,7 +57,7 @@ final class SystemScheduler implements Scheduler {
         var checking = new AtomicBoolean();
         return new ThreadPoolExecutor(
                 0, POOL_THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads(name), (task, pool) -> {
-                    queue.enqueue(task, true);
+                    queue.put(task);
                     if (pool.getPoolSize() == 0 && queue.remove(task)) {
                         // All threads have ended meanwhile.
                         pool.execute(task);
