@@ -18,6 +18,9 @@
   <properties>
     <kvorum.home>${project.build.directory}/kvorum</kvorum.home>
     <kvorum.deb>${project.build.directory}/deb</kvorum.deb>
+    <!-- The package has a runtime that is made from the JDK of the build, and so it has the architecture of that JDK. -->
+    <kvorum.runtime>${project.build.directory}/runtime</kvorum.runtime>
+    <kvorum.architecture>${os.arch}</kvorum.architecture>
     <kvorum.pages>${project.build.directory}/pages</kvorum.pages>
     <build.started>${maven.build.timestamp}</build.started>
     <phase.prepare>prepare-package</phase.prepare>
@@ -287,12 +290,6 @@
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-      <!-- on the class path, and not for the resolver -->
-      <scope>provided</scope>
-    </dependency>
     <!-- "provided" hides them from the resolver: both fragments of BoringSSL have the same name and version -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -398,12 +395,6 @@
                 <!-- on ARM64, the launcher installs these instead of the fragments for x86-64 -->
                 <copy file="${io.netty:netty-transport-native-epoll:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
                 <copy file="${io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
-                <!-- for flock; unpacked, because a member may have no directory that is writable and executable -->
-                <copy file="${net.java.dev.jna:jna:jar}" tofile="${kvorum.home}/lib/jna.jar"/>
-                <unzip src="${kvorum.home}/lib/jna.jar" dest="${kvorum.home}/lib/jna">
-                  <regexpmapper from="linux-(.+)" to="\1"/>
-                  <patternset includes="**/linux-x86-64/*.so,**/linux-aarch64/*.so"/>
-                </unzip>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
                 <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
@@ -466,7 +457,7 @@
                   same jars
                 -->
                 <checksum algorithm="SHA-256" totalproperty="kvorum.build">
-                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/jna.jar,lib/ctl/*.jar"/>
+                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/ctl/*.jar"/>
                 </checksum>
                 <delete>
                   <fileset dir="${kvorum.home}" includes="**/*.SHA-256"/>
@@ -476,15 +467,12 @@
                 <touch file="${kvorum.home}/lib/build" datetime="${build.started}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
                 <!--
                   the JVM caches for fast starts from this directory; they are not published, because they are only
-                  valid for one JDK and one path. The AOT caches take long, and need -Dkvorum.aot or -Pfull
+                  valid for one JDK and one path
                 -->
-                <condition property="caches.option" value="" else="--no-aot">
-                  <istrue value="${kvorum.aot}"/>
-                </condition>
                 <exec unless:set="kvorum.caches.skip" executable="sh" dir="${kvorum.home}" osfamily="unix">
                   <arg value="-c"/>
                   <!-- services and tests start without JAVA_HOME, and may then get another JDK -->
-                  <arg value="set -- bin/kvorum create-caches ${caches.option}; &quot;$@&quot;; [ -z &quot;$JAVA_HOME&quot; ] || JAVA_HOME= &quot;$@&quot;"/>
+                  <arg value="set -- bin/kvorum create-caches; &quot;$@&quot;; [ -z &quot;$JAVA_HOME&quot; ] || JAVA_HOME= &quot;$@&quot;"/>
                 </exec>
               </target>
             </configuration>
@@ -557,6 +545,12 @@
                   <arg file="${project.basedir}/deb/ManPages.java"/>
                   <arg file="${kvorum.deb}/usr/share"/>
                 </exec>
+                <exec executable="sh" osfamily="unix" failonerror="true">
+                  <arg file="${project.basedir}/runtime"/>
+                  <arg file="${java.home}"/>
+                  <arg file="${kvorum.runtime}"/>
+                </exec>
+                <mkdir dir="${kvorum.runtime}"/>
                 <mkdir dir="${kvorum.deb}/usr/bin"/>
                 <condition property="has.links">
                   <os family="unix"/>
@@ -681,7 +675,7 @@
               <skipPOMs>false</skipPOMs>
               <controlDir>${project.basedir}/deb/control</controlDir>
               <changesEnabled>false</changesEnabled>
-              <deb>${project.build.directory}/kvorum_${project.version}_all.deb</deb>
+              <deb>${project.build.directory}/kvorum_${project.version}_${kvorum.architecture}.deb</deb>
               <attach>true</attach>
               <outputTimestamp>${project.build.outputTimestamp}</outputTimestamp>
               <dataSet>
@@ -698,6 +692,18 @@
   </build>
 
   <profiles>
+    <!-- Debian's name for it differs from Java's. -->
+    <profile>
+      <id>arm64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <kvorum.architecture>arm64</kvorum.architecture>
+      </properties>
+    </profile>
     <!-- For ./kvorum. It builds only up to the phase "compile", and so neither compiles tests nor resolves bundles. -->
     <profile>
       <id>run</id>

@@ -56,6 +56,28 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>${kvorum.runtime}</directory>
+      <outputDirectory>usr/share/kvorum/runtime</outputDirectory>
+      <excludes>
+        <exclude>bin/*</exclude>
+        <exclude>lib/jexec</exclude>
+        <exclude>lib/jspawnhelper</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${kvorum.runtime}</directory>
+      <outputDirectory>usr/share/kvorum/runtime</outputDirectory>
+      <includes>
+        <include>bin/*</include>
+        <include>lib/jexec</include>
+        <include>lib/jspawnhelper</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>${project.basedir}/plugins</directory>
       <outputDirectory>usr/share/kvorum/plugins</outputDirectory>
       <fileMode>0644</fileMode>

@@ -3,6 +3,7 @@ rem SPDX-License-Identifier: Apache-2.0
 rem Starts a member or a proxy on Windows, for development.
 setlocal
 call "%~dp0..\lib\java.cmd" kvorum
+if errorlevel 1 exit /b 1
 if "%~1"=="create-caches" (
     echo kvorum: JVM caches are not used on Windows 1>&2
     exit /b 1

@@ -5,6 +5,16 @@ for %%d in ("%~dp0..") do set "_home=%%~fd"
 set "_exe=java.exe"
 if defined JAVA_HOME set "_exe=%JAVA_HOME%\bin\java.exe"
 if defined KVORUM_JAVA_HOME set "_exe=%KVORUM_JAVA_HOME%\bin\java.exe"
-set _java="%_exe%" "@%_home%\lib\jvm\all.options" "@%_home%\lib\jvm\%1.options" "-Dkvorum.home=%_home%"
-rem Unlike the option in since-jdk24.options, all JDKs accept this property.
-set _java=%_java% -Dsun.misc.unsafe.memory.access=allow %KVORUM_JAVA_OPTS%
+set _version=0
+for /f "tokens=3,4 delims=.+- " %%a in ('""%_exe%" -fullversion 2>&1"') do if "%%a"=="version" set _version=%%b
+set _version=%_version:"=%
+if %_version% LSS 25 (
+    echo %1: needs a JDK 25 or newer, but found none in KVORUM_JAVA_HOME, JAVA_HOME or the PATH, in this order 1>&2
+    exit /b 1
+)
+set _java="%_exe%"
+rem A later JDK may have deprecated or removed some of our options.
+if %_version% GTR 25 set _java=%_java% -XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings
+set _java=%_java% "@%_home%\lib\jvm\all.options" "@%_home%\lib\jvm\%1.options" "-Dkvorum.home=%_home%"
+set _java=%_java% %KVORUM_JAVA_OPTS%
+exit /b 0

@@ -45,9 +45,8 @@ public final class HelpText {
                   kvorum gateway | grpc-proxy
                     Start a proxy for clients. Each has its own --help.
 
-                  kvorum create-caches [--no-aot]
+                  kvorum create-caches
                     Create the JVM caches for a faster startup. Repeat it after an update of Kvorum or the JDK.
-                    --no-aot creates only the class-data caches, which takes less time.
 
                 """;
     }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs a few commands against a temporary member, so that the JVM loads the classes for its class-data cache. */
+/** Runs a few commands against a temporary member, so that the JVM loads the classes for its AOT cache. */
 final class CtlTrainingRun {
     private static final List<List<String>> LINES = List.of(
             List.of("put", "key", "value"),

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The entry point. The start script sets {@code kvorum.home} and {@code kvorum.cache}, or {@code kvorum.proxy} or
- * {@code kvorum.utl}: those executables have the same class path, so that they can use the same class-data cache.
+ * {@code kvorum.utl}: those executables have the same class path, so that they can use the same AOT cache.
  */
 public final class Main {
     private static final int REFUSED = 1;
@@ -54,7 +54,6 @@ public final class Main {
     public static void main(String[] args) throws InterruptedException, IOException, ReflectiveOperationException {
         // allows the bundles to change the global state of the JVM
         System.setProperty("kvorum.standalone", "true");
-        locateJna();
         if (Boolean.getBoolean("kvorum.utl")) {
             try {
                 Distribution.in(home());
@@ -77,22 +76,12 @@ public final class Main {
         var reader = new SettingsReader(new SystemHost());
         var scratch = System.getProperty("kvorum.training");
         if (scratch != null) {
-            var trainingRun =
-                    new TrainingRun(Path.of(scratch), Integer.getInteger("kvorum.training.times", 1), List.of(args));
+            var trainingRun = new TrainingRun(Path.of(scratch), List.of(args));
             trainingRun.watch();
             start(reader, reader.read(trainingRun.arguments(), Map.of()), trainingRun);
         } else {
             start(reader, reader.read(List.of(args), System.getenv()), new NormalRun());
         }
-    }
-
-    /** By default, JNA would unpack its native library into the user's home directory, and run ldconfig. */
-    private static void locateJna() {
-        var architecture = System.getProperty("os.arch").replace("amd64", "x86-64");
-        var directory = home().resolve("lib/jna").resolve(architecture);
-        System.getProperties().putIfAbsent("jna.boot.library.path", directory.toString());
-        System.getProperties().putIfAbsent("jna.nounpack", "true");
-        System.getProperties().putIfAbsent("jna.platform.library.path", "");
     }
 
     /** Gives the process the name of the command that started it, for {@code ps -C} and {@code start-stop-daemon}. */
@@ -170,33 +159,31 @@ public final class Main {
 
     private static void start(SettingsReader reader, CommandLineAction outcome, LifecycleListener listener)
             throws InterruptedException {
-        if (outcome instanceof CommandLineAction.Run run) {
-            run(reader, run, listener);
-        } else if (outcome instanceof CommandLineAction.Refusal refusal) {
-            captureOutput();
-            refusal.notices().forEach(Main::log);
-            System.exit(REFUSED);
-        } else {
-            System.exit(respond(outcome));
+        switch (outcome) {
+            case CommandLineAction.Run run -> run(reader, run, listener);
+            case CommandLineAction.Refusal refusal -> {
+                captureOutput();
+                refusal.notices().forEach(Main::log);
+                System.exit(REFUSED);
+            }
+            case CommandLineAction.Misuse misuse -> {
+                System.err.println(misuse.reason());
+                System.err.print(HelpText.usage());
+                System.exit(MISUSED);
+            }
+            case CommandLineAction.Help _ -> {
+                System.err.print(HelpText.usage());
+                printAndExit(HelpText.flags());
+            }
+            case CommandLineAction.Version _ ->
+                printAndExit(VersionText.text(System.getProperty("os.name"), System.getProperty("os.arch")));
         }
     }
 
-    /** Prints the response of an outcome that does not start a member; returns the exit status. */
-    private static int respond(CommandLineAction outcome) {
+    private static void printAndExit(String text) {
         // always UTF-8, because the help text contains other characters than ASCII
-        var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-        if (outcome instanceof CommandLineAction.Misuse misuse) {
-            System.err.println(misuse.reason());
-            System.err.print(HelpText.usage());
-            return MISUSED;
-        }
-        if (outcome instanceof CommandLineAction.Help) {
-            System.err.print(HelpText.usage());
-            out.print(HelpText.flags());
-        } else {
-            out.print(VersionText.text(System.getProperty("os.name"), System.getProperty("os.arch")));
-        }
-        return 0;
+        new PrintStream(System.out, true, StandardCharsets.UTF_8).print(text);
+        System.exit(0);
     }
 
     private static void run(SettingsReader reader, CommandLineAction.Run run, LifecycleListener listener)
@@ -292,12 +279,11 @@ public final class Main {
 
     private static void log(Notice notice) {
         var logger = LoggerFactory.getLogger(Main.class);
-        var event =
-                switch (notice.level()) {
-                    case INFO -> logger.atInfo();
-                    case WARN -> logger.atWarn();
-                    case FATAL -> logger.atError().addMarker(org.slf4j.MarkerFactory.getMarker("fatal"));
-                };
+        var event = switch (notice.level()) {
+            case INFO -> logger.atInfo();
+            case WARN -> logger.atWarn();
+            case FATAL -> logger.atError().addMarker(org.slf4j.MarkerFactory.getMarker("fatal"));
+        };
         for (var field : notice.fields().entrySet()) {
             event = event.addKeyValue(field.getKey(), field.getValue());
         }

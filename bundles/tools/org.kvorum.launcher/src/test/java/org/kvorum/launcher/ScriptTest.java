@@ -114,11 +114,9 @@ class ScriptTest {
         var option = Pattern.compile("-XX:[\\w+=-]+");
         var inPom =
                 Files.readString(top.resolve("pom.xml")).replaceAll("(?s)^.*<test.launcher>|</test.launcher>.*", "");
-        var inScript = Files.readString(PARTS.resolve("jvm/kvorum.options")).replaceAll("(?s)^.*Short pauses", "")
-                + Files.readString(PARTS.resolve("jvm/kvorum-until-jdk25.options"))
+        var inScript = Files.readString(PARTS.resolve("jvm/kvorum.options"))
                         .replaceAll("(?s)^.*ScriptTest compares", "")
-                + Files.readString(PARTS.resolve("jvm/all.options")).replace("-XX:-UsePerfData", "")
-                + Files.readString(PARTS.resolve("jvm/until-jdk25.options"));
+                + Files.readString(PARTS.resolve("jvm/all.options")).replaceAll("(?s)^.*ScriptTest compares", "");
 
         assertThat(option.matcher(inPom).results().map(MatchResult::group))
                 .isNotEmpty()
@@ -183,9 +181,8 @@ class ScriptTest {
                 case $1 in
                 env) exec "$@" ;;
                 -XX:AOTMode=create) creates=yes ;;
-                -XX:AOTMode=on | -Xshare:on) [ ! -e "$0.rejects" ] || exit 1 ;;
+                -XX:AOTMode=on) [ ! -e "$0.rejects" ] || exit 1 ;;
                 -XX:AOTCache=*) [ -z "$creates" ] || echo made >"${1#*=}" ;;
-                -XX:ArchiveClassesAtExit=*) echo made >"${1#*=}" ;;
                 esac
                 printf '%s\\n' "$1"
                 shift
@@ -212,53 +209,38 @@ class ScriptTest {
 
         assertThat(argumentsOf(program, Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null")))
                 .contains("-jar")
-                .doesNotContain("AOT", "Archive");
+                .doesNotContain("AOT");
         assertThat(jdk.resolve("bin/java.starts")).hasContent("started");
         assertThat(home.resolve("lib/cache")).doesNotExist();
     }
 
     /** The start has no writable directory, as in a container with a read-only file system. */
     @ParameterizedTest
-    @CsvSource({"17, SharedArchiveFile, jsa", "25, AOTCache, aot", "99, SharedArchiveFile, jsa"})
-    void oneCommandCreatesTheCachesOfAllPrograms(int version, String option, String type, @TempDir Path jdk)
-            throws Exception {
+    @ValueSource(ints = {25, 99})
+    void oneCommandCreatesTheCachesOfAllPrograms(int version, @TempDir Path jdk) throws Exception {
         fakeJdk(jdk, version, TRAINING_JDK);
         var ended = finish(createCaches(jdk));
         assertThat(ended.status()).as(ended.err()).isZero();
         assertThat(ended.out()).isEmpty();
 
         var variables = new HashMap<>(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
-        var prefix = "-XX:" + option + "=" + jvmCaches("" + version);
-        assertThat(argumentsOf("kvorum", variables)).contains(prefix + "/kvorum." + type);
-        assertThat(argumentsOf("kvorumutl", variables)).contains(prefix + "/kvorum." + type);
-        assertThat(argumentsOf("kvorumctl", variables)).contains(prefix + "/kvorumctl." + type);
+        var prefix = "-XX:AOTCache=" + jvmCaches("" + version);
+        assertThat(argumentsOf("kvorum", variables)).contains(prefix + "/kvorum.aot");
+        assertThat(argumentsOf("kvorumutl", variables)).contains(prefix + "/kvorum.aot");
+        assertThat(argumentsOf("kvorumctl", variables)).contains(prefix + "/kvorumctl.aot");
         variables.put("KVORUM_ARCHIVE", "no");
         assertThat(argumentsOf("kvorum", variables)).doesNotContain(prefix);
     }
 
     @Test
-    void theAotCachesCanBeLeftOut(@TempDir Path jdk) throws Exception {
+    void aMemberGetsNoCacheForOptionsThatForbidIt(@TempDir Path jdk) throws Exception {
         fakeJdk(jdk, 25, TRAINING_JDK);
-        var variables = Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null");
-        assertThat(run(variables, "create-caches", "--no-aot").status()).isZero();
+        var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_JAVA_OPTS", "-XX:+UseZGC"), "create-caches");
 
-        for (var program : List.of("kvorum", "kvorumctl")) {
-            assertThat(argumentsOf(program, variables))
-                    .contains(program + ".jsa")
-                    .doesNotContain("AOT");
-        }
-    }
-
-    /** JDK 17 would crash. */
-    @Test
-    void aTruncatedCacheIsNotPassedToJdk17(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 17, TRAINING_JDK);
-        assertThat(finish(createCaches(jdk)).status()).isZero();
-        var variables = Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null");
-        assertThat(run(variables).out()).contains("SharedArchiveFile");
-
-        Files.writeString(jvmCaches("17").resolve("kvorum.jsa"), "m");
-        assertThat(run(variables).out()).contains("-jar").doesNotContain("SharedArchiveFile");
+        assertThat(ended.status()).isZero();
+        assertThat(ended.err()).containsOnlyOnce("cannot be used with these JVM options");
+        assertThat(jvmCaches("25").resolve("kvorum.aot")).doesNotExist();
+        assertThat(jvmCaches("25").resolve("kvorumctl.aot")).exists();
     }
 
     @Test
@@ -268,27 +250,26 @@ class ScriptTest {
         var caches = jvmCaches("25");
 
         var variables = new HashMap<>(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
-        assertThat(run(variables).out()).contains("-XX:AOTCache=" + caches).doesNotContain("SharedArchiveFile");
+        assertThat(run(variables).out()).contains("-XX:AOTCache=" + caches);
 
         variables.put("KVORUM_JAVA_OPTS", "-javaagent:agent.jar");
-        assertThat(run(variables).out())
-                .contains("-XX:SharedArchiveFile=" + caches)
-                .doesNotContain("AOT", "aot.options");
+        assertThat(run(variables).out()).contains("-jar").doesNotContain("AOT", "aot.options");
 
+        variables.remove("KVORUM_JAVA_OPTS");
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
         assertThat(run(variables).out()).contains("-jar").doesNotContain("lib/cache");
     }
 
     @Test
     void theCommandKeepsValidCachesAndReplacesTheOthers(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 21, TRAINING_JDK);
-        var otherBuild = Files.createDirectories(home.resolve("lib/cache/old-21"));
-        var otherUpdate = Files.createDirectories(jvmCaches("21.0.1"));
-        var otherJdk = Files.createDirectories(jvmCaches("25"));
+        fakeJdk(jdk, 25, TRAINING_JDK);
+        var otherBuild = Files.createDirectories(home.resolve("lib/cache/old-25"));
+        var otherUpdate = Files.createDirectories(jvmCaches("25.0.1"));
+        var otherJdk = Files.createDirectories(jvmCaches("26"));
         assertThat(finish(createCaches(jdk)).err()).hasLineCount(2);
         assertThat(List.of(otherBuild, otherUpdate)).noneMatch(Files::exists);
         assertThat(otherJdk).exists();
-        var cache = Files.writeString(jvmCaches("21").resolve("kvorum.jsa"), "earlier");
+        var cache = Files.writeString(jvmCaches("25").resolve("kvorum.aot"), "earlier");
 
         assertThat(finish(createCaches(jdk))).isEqualTo(new Ended(0, "", ""));
         assertThat(cache).hasContent("earlier");
@@ -313,29 +294,25 @@ class ScriptTest {
                 .isDirectoryNotContaining(file -> !file.toString().endsWith(".log"));
     }
 
+    /** The real JVM stands for a later one, and an unknown option for one that it has removed. */
     @ParameterizedTest
-    @ValueSource(strings = {"kvorum", "kvorumctl", "kvorumutl"})
-    void anUntestedJdkGetsOnlyStableOptions(String program, @TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 26, "for word; do case $word in @*) cat \"${word#@}\" ;; *) echo \"$word\" ;; esac; done");
-        var stable = """
-                CompileThresholdScaling ExitOnOutOfMemoryError InitialRAMPercentage MaxDirectMemorySize MaxRAMPercentage
-                OnOutOfMemoryError ParallelGCThreads TieredStopAtLevel UnlockDiagnosticVMOptions
-                UnlockExperimentalVMOptions UseG1GC UseParallelGC UsePerfData UseSerialGC""";
+    @CsvSource({"25, 1", "26, 0"})
+    void onlyALaterJdkIgnoresUnknownOptions(int version, int status, @TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, version, "exec '" + System.getProperty("java.home") + "/bin/java' \"$@\"");
+        var variables = Map.of(
+                "KVORUM_JAVA_HOME",
+                jdk.toString(),
+                "KVORUM_CACHE_DIR",
+                "/dev/null",
+                "KVORUM_JAVA_OPTS",
+                "-XX:+Removed");
 
-        var arguments =
-                argumentsOf(program, Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
-
-        assertThat(Pattern.compile("-XX:[+-]?(\\w+)")
-                        .matcher(arguments)
-                        .results()
-                        .map(found -> found.group(1)))
-                .isNotEmpty()
-                .isSubsetOf(stable.split("\\s", -1));
+        assertThat(run(variables, "--help").status()).isEqualTo(status);
     }
 
     @Test
     void aSignalEndsTheCommandAndItsTrainingRun(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 21, "echo $$ >\"$0.new\"; mv \"$0.new\" \"$0.pid\"; exec sleep 600");
+        fakeJdk(jdk, 25, "echo $$ >\"$0.new\"; mv \"$0.new\" \"$0.pid\"; exec sleep 600");
         var process = createCaches(jdk);
         var pid = jdk.resolve("bin/java.pid");
         while (!Files.exists(pid)) {
@@ -347,7 +324,7 @@ class ScriptTest {
         assertThat(finish(process).status()).isEqualTo(143);
         assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())))
                 .isEmpty();
-        assertThat(jvmCaches("21")).isDirectoryNotContaining(Files::isDirectory);
+        assertThat(jvmCaches("25")).isDirectoryNotContaining(Files::isDirectory);
     }
 
     /** Uses the JDK's own class-data cache, which is valid for any class path. */
@@ -355,13 +332,12 @@ class ScriptTest {
     @ValueSource(booleans = {false, true})
     void aCorruptCacheOnlyCostsTime(boolean truncated) throws Exception {
         var jdk = Path.of(System.getProperty("java.home"));
-        var original = jdk.resolve("lib/server/classes.jsa");
+        var original = jdk.resolve("lib/server/classes_coh.jsa");
         assumeTrue(Files.exists(original), "this JDK has no class-data cache");
         var bytes = Files.readAllBytes(original);
         Arrays.fill(bytes, bytes.length / 8, bytes.length / 2, (byte) 0x55);
         var caches = Files.createDirectories(jvmCaches(System.getProperty("java.version")));
-        Files.write(caches.resolve("kvorum.jsa"), truncated ? Arrays.copyOf(bytes, bytes.length / 8) : bytes);
-        Files.writeString(caches.resolve("kvorum.jsa.size"), bytes.length + "\n");
+        Files.write(caches.resolve("kvorum.aot"), truncated ? Arrays.copyOf(bytes, bytes.length / 8) : bytes);
 
         var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString()), "--help");
 
@@ -376,10 +352,10 @@ class ScriptTest {
      * @param commands {@code other} runs a command as another user, and {@code $as} is put before the program
      */
     private static String withCacheAfter(Path directory, String commands) throws Exception {
-        fakeJdk(directory.resolve("jdk"), 21, "echo \"$@\"");
+        fakeJdk(directory.resolve("jdk"), 25, "echo \"$@\"");
         var script = """
                 other() { setpriv --reuid=4711 --regid=4711 --clear-groups "$@"; }
-                umask 022; chmod -R go+rX . "$0"; mkdir -p a/cache elsewhere; echo precious >victim; own=a/cache/test-21; as=
+                umask 022; chmod -R go+rX . "$0"; mkdir -p a/cache elsewhere; echo precious >victim; own=a/cache/test-25; as=
                 plant() { $1 mkdir -p $own; $1 ln -s "$PWD/victim" $own/beginning; }
                 %s
                 export KVORUM_JAVA_HOME=$PWD/jdk KVORUM_CACHE_DIR=$PWD/a/cache
@@ -405,7 +381,7 @@ class ScriptTest {
             strings = {":", "chmod 1777 a", "chmod 1777 a/cache", "mv a/cache elsewhere; ln -s ../elsewhere/cache a"})
     void aPrivateCacheIsUsed(String change, @TempDir Path directory) throws Exception {
         assertThat(withCacheAfter(directory, "plant; chmod 700 $own; " + change))
-                .containsPattern("-Dkvorum.cache=\\S+/(a|elsewhere)/cache/test-21 ")
+                .containsPattern("-Dkvorum.cache=\\S+/(a|elsewhere)/cache/test-25 ")
                 .doesNotContain("warn");
     }
 
@@ -455,7 +431,7 @@ class ScriptTest {
     @Needs(Program.SETPRIV)
     void everyUserHasACacheInAStickyDirectory(@TempDir Path directory) throws Exception {
         assertThat(withCacheAfter(directory, "chmod 1777 a/cache; plant; as=other"))
-                .contains("-Dkvorum.cache=" + directory.toRealPath() + "/a/cache/kvorum-4711/test-21")
+                .contains("-Dkvorum.cache=" + directory.toRealPath() + "/a/cache/kvorum-4711/test-25")
                 .doesNotContain("other users");
     }
 
@@ -463,7 +439,7 @@ class ScriptTest {
     private static String isolated(Path directory, String commands) throws Exception {
         var script = """
                 cd "$1"; umask 022; mkdir kvorum path; cp -R "$0/bin" "$0/lib" kvorum
-                sed '/for jdk in/s, /, /nonexistent/,g' "$0/lib/java.sh" >kvorum/lib/java.sh
+                sed '/for jdk in/s, /, /nonexistent/,g' "$0/lib/jdk.sh" >kvorum/lib/jdk.sh
                 program() { printf '#!/bin/sh\\n%s\\n' "$2" >"$1"; chmod +x "$1"; }
                 jdk() {
                     jdk=$PWD/$2/$1; mkdir -p "$jdk/bin"; echo "JAVA_VERSION=\\"$1\\"" >"$jdk/release"
@@ -473,6 +449,7 @@ class ScriptTest {
                 variable() { jdk "$2" own; export "$1=$jdk"; }
                 link() { jdk "$1" own; ln -sf "$jdk/bin/java" path/java; }
                 stub() { jdk "$1" 'with space'; program path/java "echo '    java.home = $jdk' >&2"; }
+                packaged() { jdk "$1" own; ln -s "$jdk" kvorum/runtime; }
                 program path/java 'exit 1'
                 export HOME="$PWD" PATH="$PWD/path:$PATH"
                 """;
@@ -483,18 +460,20 @@ class ScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "17, variable KVORUM_JAVA_HOME 17; variable JAVA_HOME 21; installed 25",
-        "17, variable JAVA_HOME 17; link 21; installed 25",
-        "28, variable JAVA_HOME 28; installed 25",
+        "27, variable KVORUM_JAVA_HOME 27; variable JAVA_HOME 26; installed 25",
+        "27, variable JAVA_HOME 27; link 26; installed 25",
         "25, variable JAVA_HOME 1.8.0; installed 25",
-        "25, link 17; installed 21 25 28-ea",
-        "17, link 28; installed 17",
+        "25, variable JAVA_HOME 17; link 21; installed 24 25 28-ea",
+        "25, link 28; installed 25",
         "26, installed 11 26 28-ea",
-        "17, installed 17 25; chmod 777 $jdk",
-        "21, stub 21",
-        "21, stub 21; installed 28",
-        "kvorumctl: needs, stub 11",
-        "kvorumctl: needs, variable KVORUM_JAVA_HOME 11; variable JAVA_HOME 17"
+        "26, installed 26 25; chmod 777 $jdk",
+        "25, stub 25",
+        "25, stub 25; installed 28",
+        "26, packaged 26; link 25; variable JAVA_HOME 17",
+        "27, packaged 25; variable JAVA_HOME 27",
+        "kvorumctl: needs, stub 24",
+        "kvorumctl: needs, link 17; installed 21",
+        "kvorumctl: needs, variable KVORUM_JAVA_HOME 17; variable JAVA_HOME 25"
     })
     void selectsTheJdk(String expected, String machine, @TempDir Path directory) throws Exception {
         assertThat(isolated(directory, machine + "; kvorum/bin/kvorumctl")).startsWith(expected + " ");
@@ -504,7 +483,7 @@ class ScriptTest {
     @CsvSource({"data, tmp", "data/member data/.cache, tmp", "data/.cache, data/.cache"})
     void theCacheIsNotInADataDirectoryThatIsHome(String existing, String expected, @TempDir Path directory)
             throws Exception {
-        var commands = "link 17; touch kvorum/cache; mkdir -p tmp " + existing
+        var commands = "link 25; touch kvorum/cache; mkdir -p tmp " + existing
                 + "; HOME=$PWD/data TMPDIR=$PWD/tmp kvorum/bin/kvorum";
 
         assertThat(isolated(directory, commands))
@@ -615,7 +594,7 @@ class ScriptTest {
         var ended = run(Map.of("KVORUM_JAVA_HOME", "/nonexistent"));
 
         assertThat(ended.status()).isEqualTo(1);
-        assertThat(ended.err()).startsWith("kvorum: needs a JDK 17 or newer");
+        assertThat(ended.err()).startsWith("kvorum: needs a JDK 25 or newer");
     }
 
     @Test

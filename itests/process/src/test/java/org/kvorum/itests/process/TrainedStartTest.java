@@ -2,7 +2,6 @@
 package org.kvorum.itests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -32,7 +31,7 @@ class TrainedStartTest {
         try (var member = startWith("-Xbatch -Xlog:jit+compilation=debug:file=" + compilations);
                 var client =
                         Client.builder().endpoints(member.clientUrls().get(0)).build()) {
-            assumeTrained(member);
+            requireCache(member);
             assertThat(Files.readString(compilations)).doesNotContain("KvService::range ");
             for (int i = 0; i < 500; i++) {
                 client.getKVClient().get(ByteSequence.from(new byte[] {'k'})).get();
@@ -52,7 +51,7 @@ class TrainedStartTest {
         // without compilation in the background, the thresholds do not depend on the speed of the machine
         try (var member = startWith("-Xbatch -Xlog:jit+compilation=debug:file=" + compilations);
                 var client = KvorumClient.connect(member.clientUrls().get(0))) {
-            assumeTrained(member);
+            requireCache(member);
             var profiled = Pattern.compile(" 3 +org.kvorum.command.RangeRequest::decode ")
                     .asPredicate();
             int reads = 0;
@@ -90,11 +89,9 @@ class TrainedStartTest {
         }
     }
 
-    private static void assumeTrained(KvorumProcess member) {
+    private static void requireCache(KvorumProcess member) {
         var arguments = ProcessHandle.of(member.pid()).orElseThrow().info().arguments();
-        assumeTrue(
-                Stream.of(arguments.orElseThrow()).anyMatch(argument -> argument.startsWith("-XX:AOTCache=")),
-                "the cache needs JDK 25, and a build with -Pfull or -Dkvorum.aot");
+        assertThat(arguments.orElseThrow()).anyMatch(argument -> argument.startsWith("-XX:AOTCache="));
     }
 
     private KvorumProcess startWith(String javaOptions) {

@@ -110,7 +110,11 @@ final class ArchivesTest {
                 var ofData = entry.name().startsWith("./etc/") ? "rw-------" : "rw-r--r--";
                 assertThat(entry.permissions())
                         .as("%s", entry)
-                        .isEqualTo(entry.isDirectory() || entry.name().contains("/bin/") ? "rwxr-xr-x" : ofData);
+                        .isEqualTo(
+                                entry.isDirectory()
+                                                || entry.name().matches(".*/(bin/.*|runtime/lib/(jexec|jspawnhelper))")
+                                        ? "rwxr-xr-x"
+                                        : ofData);
             });
         }
     }
@@ -190,11 +194,14 @@ final class ArchivesTest {
     }
 
     @Test
-    void packageAsksForAJavaAndMakesItsUser() {
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "The runtime is made from the JDK of the build.")
+    void packageHasAJavaAndMakesItsUser() {
+        assertThat(new String(contentOf(laidDown, "/usr/share/kvorum/runtime/release"), StandardCharsets.UTF_8))
+                .contains("JAVA_VERSION=\"" + Runtime.version().feature());
         assertThat(text("control"))
-                .contains("Package: kvorum\n", "Architecture: all\n")
-                .contains("Depends: adduser, iproute2, mount, openjdk-17-jre-headless | ")
-                .containsPattern("Depends: .* \\| .*java-runtime-headless \\(>= 17\\)\n")
+                .contains("Package: kvorum\n")
+                .containsPattern("Architecture: (amd64|arm64)\n")
+                .doesNotContainPattern("Depends: .*(jdk|java)")
                 .containsPattern("Maintainer: .* <.+@.+>\n")
                 .contains("Homepage: https://")
                 .containsPattern("Version: [0-9][^-\n]*\n");

@@ -64,7 +64,7 @@ record Library(String group, String artifact, String version, String classifier)
         return files.stream()
                 .filter(file -> file.equals(group + ".txt")
                         || (file.startsWith(group + ".") && name.startsWith(file.replaceAll("\\.txt$", "-"))))
-                .max(Comparator.comparing(String::length));
+                .max(Comparator.comparingInt(String::length));
     }
 
     @Override

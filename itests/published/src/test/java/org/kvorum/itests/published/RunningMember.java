@@ -34,7 +34,7 @@ final class RunningMember implements AutoCloseable {
         var client = "http://127.0.0.1:" + FreePorts.of(1)[0];
         var builder = new ProcessBuilder(home.resolve("bin/kvorum").toString());
         builder.command().addAll(MemberProcess.singleMemberFlags(directory, client));
-        builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
+        builder.environment().keySet().removeIf(name -> name.startsWith("ETCD") || name.equals("JAVA_HOME"));
         builder.environment().put("KVORUM_CACHE_DIR", directory.resolve("cache").toString());
         var process = new MemberProcess(directory);
         process.spawn(builder);
@@ -42,6 +42,11 @@ final class RunningMember implements AutoCloseable {
         process.await(
                 Await.every(100), "health", () -> member.ask("/health", "").contains("\"true\""));
         return member;
+    }
+
+    Path executable() {
+        return Path.of(
+                ProcessHandle.of(process.pid()).orElseThrow().info().command().orElseThrow());
     }
 
     String url() {

@@ -35,6 +35,9 @@ final class SourceScriptTest {
     void checkOut() throws Exception {
         Files.copy(BuiltBundle.ROOT.resolve("kvorum"), root.resolve("kvorum"));
         Files.writeString(root.resolve("mvnw"), MAVEN);
+        Files.copy(
+                BuiltBundle.ROOT.resolve("distro/lib/jdk.sh"),
+                Files.createDirectories(root.resolve("distro/lib")).resolve("jdk.sh"));
         shell("""
                 chmod +x mvnw && mkdir -p bom distro/lib bundles/a/src/main/java bundles/a/src/test
                 touch bom/pom.xml distro/pom.xml distro/lib/java.sh bundles/a/src/main/java/A.java
@@ -72,6 +75,18 @@ final class SourceScriptTest {
                 .asString()
                 .contains("fatal", "distro/target/build.log", "A.java is broken");
         assertThat(process.exitValue()).isOne();
+    }
+
+    @Test
+    void refusesAnOlderJdkBeforeItBuilds() throws Exception {
+        shell("mkdir -p old/bin && cp mvnw old/bin/java && echo 'JAVA_VERSION=\"24.0.2\"' >old/release");
+        var builder = script();
+        builder.environment().put("KVORUM_JAVA_HOME", root.resolve("old").toString());
+        var process = builder.start();
+
+        assertThat(output(process)).hasLineCount(1).startsWith("kvorum: needs a JDK 25 or newer");
+        assertThat(process.exitValue()).isOne();
+        assertThat(builds()).isEmpty();
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the contents of the archive and of the image are sufficient to run. */
+/** Checks that the contents of the archive, the package and the image are sufficient to run. */
 @Tag("full")
 final class UnpackedTest {
     @TempDir
@@ -29,10 +29,19 @@ final class UnpackedTest {
         serves(directory.resolve("opt/kvorum"));
     }
 
-    private void serves(Path home) throws Exception {
+    @Test
+    void packageRunsOnItsOwnRuntime() throws Exception {
+        TarEntry.unpack(TarEntry.ofDebian(Distribution.packed(".deb"), "data"), directory);
+        var home = directory.resolve("usr/share/kvorum");
+        assertThat(serves(home)).isEqualTo(home.resolve("runtime/bin/java").toRealPath());
+    }
+
+    /** Returns the JVM that has served. */
+    private Path serves(Path home) throws Exception {
         try (var member = RunningMember.start(home, directory)) {
             member.ask("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"YmFy\"}");
             assertThat(member.ask("/v3/kv/range", "{\"key\":\"Zm9v\"}")).contains("\"value\":\"YmFy\"");
+            return member.executable();
         }
     }
 }

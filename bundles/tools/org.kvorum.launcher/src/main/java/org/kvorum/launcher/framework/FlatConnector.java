@@ -24,8 +24,8 @@ import org.osgi.framework.connect.ModuleConnector;
 
 /**
  * Connects the distribution's bundles to the class path. They are still bundles with wires, services and a life cycle,
- * but the executable's class loader loads their classes. This allows the JDK to store them in its class-data cache,
- * which halves the start time. Other bundles, such as plugins, are loaded by the framework as usual and wired to these.
+ * but the executable's class loader loads their classes. This allows the JDK to store them in its AOT cache, which
+ * halves the start time. Other bundles, such as plugins, are loaded by the framework as usual and wired to these.
  *
  * <p>When a bundle is updated, from a stream or because its jar was replaced, it leaves the class path: the framework
  * loads it from the new jar and wires it to the others. The other bundles share one class loader with the old jar, so

@@ -24,9 +24,11 @@ import org.kvorum.text.HostPort;
  * {@code rpc.proto}.
  *
  * @param url a URL of a member
- * @param times how often requests are repeated
  */
-record TrainingClient(URI url, int times) {
+record TrainingClient(URI url) {
+    /** How often each common request is sent, so that the JVM compiles its methods. */
+    private static final int ROUNDS = 300;
+
     private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
     private static final int LARGE_VALUE_BYTES = 10_000;
     private static final int LARGE_VALUES = 120;
@@ -112,7 +114,7 @@ record TrainingClient(URI url, int times) {
     }
 
     private void repeat(Requests requests) throws IOException {
-        for (int round = 0; round < times; round++) {
+        for (int round = 0; round < ROUNDS; round++) {
             requests.send(round);
         }
     }
@@ -121,10 +123,12 @@ record TrainingClient(URI url, int times) {
     private static WireWriter update(int key) {
         var put = keyed(key).bytes(2, VALUE).toBytes();
         return message()
-                .message(1, compare -> compare.varint(1, 1)
-                        .varint(2, 2)
-                        .string(3, key(key))
-                        .varintPresent(6, 0))
+                .message(
+                        1,
+                        compare -> compare.varint(1, 1)
+                                .varint(2, 2)
+                                .string(3, key(key))
+                                .varintPresent(6, 0))
                 .message(2, success -> success.bytes(2, put))
                 .message(3, failure -> failure.bytes(1, keyed(key).toBytes()));
     }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * A training run, from which the JDK learns what a member needs: members in an empty directory serve requests of each
  * common kind, and the process exits. {@code lib/create-caches.sh} starts it, and takes the cache that the JDK writes.
  *
- * <p>The class-data cache needs a short training run with a single member. The full training run also has clusters and
- * bulk reads, and repeats the common requests, so that the JVM records their methods.
+ * <p>It has a single member, clusters and bulk reads, and repeats the common requests, so that the JVM records their
+ * methods.
  *
  * <p>For {@code bin/kvorumctl}, the member only serves the training run of that command, in a child process.
  */
@@ -40,7 +40,6 @@ public final class TrainingRun implements LifecycleListener {
     private static final String SINGLE = "single";
 
     private final Path directory;
-    private final int times;
     private final Set<Integer> ports = new HashSet<>();
     private final URI singleUrl;
     private final List<String> command;
@@ -48,14 +47,12 @@ public final class TrainingRun implements LifecycleListener {
     /**
      * Creates a training run that has all its files in a directory.
      *
-     * @param times how often each common request is sent; more than once makes this a full training run
      * @param command the client to train instead of the member, or empty. Its further arguments are a URL without TLS,
      *     a URL with mutual TLS, and the files of a certificate, which is also the CA, and of its key
      */
-    public TrainingRun(Path directory, int times, List<String> command) throws IOException {
+    public TrainingRun(Path directory, List<String> command) throws IOException {
         this.command = command;
         this.directory = directory;
-        this.times = times;
         this.singleUrl = freeUrl("http");
     }
 
@@ -129,13 +126,11 @@ public final class TrainingRun implements LifecycleListener {
             var single = client(context, SINGLE, singleUrl);
             single.putAndGet();
             single.updateWatchedKeys();
-            if (times > 1) {
-                single = restart(context, "http");
-                single.get();
-                single.largeValues();
-                cluster(context, "http");
-                cluster(context, "https");
-            }
+            single = restart(context, "http");
+            single.get();
+            single.largeValues();
+            cluster(context, "http");
+            cluster(context, "https");
             var secure = restart(context, "https");
             secure.get();
             secure.http();
@@ -174,7 +169,7 @@ public final class TrainingRun implements LifecycleListener {
     private TrainingClient client(BundleContext context, String member, URI url) throws InterruptedException {
         // Send nothing before the member listens: another server may have taken the port.
         Readiness.await(context, member);
-        return new TrainingClient(url, times).whenReady();
+        return new TrainingClient(url).whenReady();
     }
 
     /** Sends requests to a leader and to a follower. */
@@ -194,7 +189,7 @@ public final class TrainingRun implements LifecycleListener {
         }
         if (peerScheme.equals("http")) {
             try (var peers = service(context, TransportFactory.class).openClient(service(context, Environment.class))) {
-                new TrainingClient(peerUrls.get(0), times).probe(peers);
+                new TrainingClient(peerUrls.get(0)).probe(peers);
             }
         }
         names.forEach(members(context)::withdraw);

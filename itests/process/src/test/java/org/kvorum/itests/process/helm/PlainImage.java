@@ -18,9 +18,7 @@ final class PlainImage {
                  'spec': {'restartPolicy': 'Never', 'containers': [{'name': 'plain', 'image': '%s'}]}}
                 """.formatted(Node.IMAGE));
         node.await("the plain image is healthy", () -> exec("etcdctl endpoint health"));
-        assertThat(exec("cat /proc/1/maps"))
-                .as("the AOT cache, which needs JDK 25")
-                .contains("/kvorum.aot");
+        assertThat(exec("cat /proc/1/maps")).as("the AOT cache").contains("/kvorum.aot");
         assertThat(exec("""
                 export ETCDCTL_DIAL_TIMEOUT=1m ETCDCTL_COMMAND_TIMEOUT=1m
                 etcdctl put greeting hello
