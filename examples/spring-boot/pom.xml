@@ -15,7 +15,7 @@
   <version>1.0.0</version>
 
   <name>example.shop</name>
-  <description>A Spring Boot application with Netty 4.1 and jetcd, tested against Kvorum</description>
+  <description>A Spring Boot application with jetcd, tested against Kvorum</description>
 
   <dependencies>
     <dependency>
@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
+      <artifactId>spring-boot-starter-webflux-test</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

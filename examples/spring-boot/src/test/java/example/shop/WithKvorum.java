@@ -6,8 +6,8 @@ import org.kvorum.junit.CleanupMode;
 import org.kvorum.junit.ClusterSettings;
 import org.kvorum.junit.KvorumCluster;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.test.autoconfigure.web.reactive.AutoConfigureWebTestClient;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.webtestclient.autoconfigure.AutoConfigureWebTestClient;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 

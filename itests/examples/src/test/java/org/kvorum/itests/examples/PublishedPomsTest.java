@@ -29,7 +29,7 @@ class PublishedPomsTest {
 
     /** Relocates Netty, and does not merge the service files. */
     private static final String ONE_JAR = """
-            <build><plugins><plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+            <build><plugins><plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version>
             <executions><execution><phase>package</phase><goals><goal>shade</goal></goals></execution></executions>
             <configuration><createDependencyReducedPom>false</createDependencyReducedPom>
             <relocations><relocation><pattern>io.netty</pattern><shadedPattern>own.io.netty</shadedPattern>
@@ -85,7 +85,7 @@ class PublishedPomsTest {
                 projects.keySet().stream()
                         .map(name -> "<module>" + name + "</module>")
                         .collect(Collectors.joining("", "<packaging>pom</packaging><modules>", "</modules>")));
-        checkout.run("./mvnw org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
+        checkout.run("./mvnw org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
                 + " -Dmdep.outputFile=class.path");
         var javac = ToolProvider.findFirst("javac").orElseThrow();
         var classPath = Files.readString(checkout.directory().resolve("jetcd-first/class.path"));

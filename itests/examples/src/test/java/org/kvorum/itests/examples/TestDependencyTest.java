@@ -31,7 +31,7 @@ class TestDependencyTest {
                 <version>1</version><packaging>pom</packaging>
                 <modules><module>with</module><module>without</module></modules></project>
                 """);
-        var list = " org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath -Dmdep.outputFile=";
+        var list = " org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath -Dmdep.outputFile=";
 
         assertThat(checkout.run("./mvnw test" + list + "test.path"))
                 .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0")
@@ -75,7 +75,7 @@ class TestDependencyTest {
                 "pom.xml",
                 """
                 <project><modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>module</artifactId>
-                <version>1</version><properties><maven.compiler.release>17</maven.compiler.release></properties>
+                <version>1</version><properties><maven.compiler.release>25</maven.compiler.release></properties>
                 <dependencies>CLIENTS<dependency><groupId>org.junit.jupiter</groupId>
                 <artifactId>junit-jupiter</artifactId><version>JUPITER</version><scope>test</scope></dependency>
                 </dependencies></project>
@@ -121,7 +121,7 @@ class TestDependencyTest {
     private static void assertOnlyKvorumIsAdded(Path directory) throws IOException {
         assertThat(jars(directory.resolve("with/main.path")))
                 .isEqualTo(jars(directory.resolve("without/main.path")))
-                .anyMatch(jar -> jar.contains("netty-common-4.1."))
+                .anyMatch(jar -> jar.contains("netty-common-"))
                 .anyMatch(jar -> jar.contains("protobuf-java-3."));
         var before = jars(directory.resolve("without/test.path"));
         // Gradle selects the newest version of a library.
