@@ -10,22 +10,22 @@ public final class PairBytes {
 
     /** Returns the total length of the pairs of a result, including those of nested transactions. */
     public static long of(TxnOpResult result) {
-        if (result instanceof RangeResult.Rows rows) {
-            return of(rows.kvs());
-        }
-        if (result instanceof WriteResult.Deleted deleted) {
-            return of(deleted.prevKvs());
-        }
-        if (result instanceof WriteResult.Put put) {
-            var previous = put.prevKv();
-            return previous == null ? 0 : previous.length();
-        }
-        long bytes = 0;
-        // no stream, because transactions may be nested deep
-        for (var response : ((WriteResult.Txn) result).responses()) {
-            bytes += of(response);
-        }
-        return bytes;
+        return switch (result) {
+            case RangeResult.Rows rows -> of(rows.kvs());
+            case WriteResult.Deleted deleted -> of(deleted.prevKvs());
+            case WriteResult.Put put -> {
+                var previous = put.prevKv();
+                yield previous == null ? 0 : previous.length();
+            }
+            case WriteResult.Txn txn -> {
+                long bytes = 0;
+                // no stream, because transactions may be nested deep
+                for (var response : txn.responses()) {
+                    bytes += of(response);
+                }
+                yield bytes;
+            }
+        };
     }
 
     /** Returns the total length of the pairs. */
