@@ -60,10 +60,12 @@ final class Conflicts {
     private int collect(List<RequestOp> branch) {
         int size = branch.size();
         for (var op : branch) {
-            if (op instanceof RequestOp.Put put) {
-                keys.add(put.request().key());
-            } else if (op instanceof RequestOp.Txn txn) {
-                size += collect(txn.request().success()) + collect(txn.request().failure());
+            switch (op) {
+                case RequestOp.Put put -> keys.add(put.request().key());
+                case RequestOp.Txn txn ->
+                    size += collect(txn.request().success())
+                            + collect(txn.request().failure());
+                case RequestOp.Range _, RequestOp.DeleteRange _, RequestOp.Unset _ -> {}
             }
         }
         sizes.put(branch, size);
