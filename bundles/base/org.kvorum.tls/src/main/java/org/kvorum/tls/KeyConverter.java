@@ -67,23 +67,21 @@ final class KeyConverter {
         var info = SubjectPublicKeyInfo.getInstance(encoded);
         var parameters = info.getAlgorithm().getParameters();
         var spec = new X509EncodedKeySpec(Der.bytes(encoded));
-        switch (info.getAlgorithm().getAlgorithm().getId()) {
+        return switch (info.getAlgorithm().getAlgorithm().getId()) {
             case RSA -> {
                 Der.require(parameters instanceof ASN1Null, "the parameters of an RSA key must be NULL");
-                return rsa(Der.list(Der.first(info.getPublicKeyData().getBytes())));
+                yield rsa(Der.list(Der.first(info.getPublicKeyData().getBytes())));
             }
             case EC -> {
                 var unused = curve(parameters);
-                return KeyFactory.getInstance("EC").generatePublic(spec);
+                yield KeyFactory.getInstance("EC").generatePublic(spec);
             }
             case ED25519 -> {
                 Der.require(parameters == null, "an Ed25519 key must not have parameters");
-                return KeyFactory.getInstance("EdDSA").generatePublic(spec);
+                yield KeyFactory.getInstance("EdDSA").generatePublic(spec);
             }
-            default -> {
-                return null;
-            }
-        }
+            default -> null;
+        };
     }
 
     /** Converts a public key in the format of certificates, or of PKCS #1. */
