@@ -82,14 +82,12 @@ public sealed interface RequestOp {
 
     /** Writes the fields of the message. */
     default void writeTo(WireWriter out) {
-        if (this instanceof Range op) {
-            out.message(1, op.request()::writeTo);
-        } else if (this instanceof Put op) {
-            out.message(2, op.request()::writeTo);
-        } else if (this instanceof DeleteRange op) {
-            out.message(3, op.request()::writeTo);
-        } else if (this instanceof Txn op) {
-            out.message(4, op.request()::writeTo);
+        switch (this) {
+            case Range op -> out.message(1, op.request()::writeTo);
+            case Put op -> out.message(2, op.request()::writeTo);
+            case DeleteRange op -> out.message(3, op.request()::writeTo);
+            case Txn op -> out.message(4, op.request()::writeTo);
+            case Unset _ -> {}
         }
     }
 }

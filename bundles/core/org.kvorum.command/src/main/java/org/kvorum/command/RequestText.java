@@ -28,68 +28,53 @@ public final class RequestText {
 
     /** Returns the text of a request; empty for types without useful details. */
     public static String of(Command request) {
-        if (request instanceof RangeRequest range) {
-            return interval(range.key(), range.rangeEnd())
-                    + (range.limit() > 0 ? "limit:" + range.limit() + " " : "")
-                    + (range.revision() > 0 ? "revision:" + range.revision() + " " : "");
-        }
-        if (request instanceof PutRequest put) {
-            return interval(put.key(), Bytes.EMPTY) + "value_size:"
-                    + put.value().length() + " " + (put.lease() == 0 ? "" : lease(put.lease()));
-        }
-        if (request instanceof DeleteRangeRequest delete) {
-            return interval(delete.key(), delete.rangeEnd());
-        }
-        if (request instanceof TxnRequest txn) {
-            var out = new StringBuilder();
-            write(txn, out);
-            return isFull(out) ? out.substring(0, TXN_CHARS_MAX) + "... " : out.toString();
-        }
-        if (request instanceof LeaseGrantRequest grant) {
-            return "ttl:" + grant.ttlSeconds() + " " + (grant.id() == 0 ? "" : lease(grant.id()));
-        }
-        if (request instanceof LeaseRevokeRequest revoke) {
-            return lease(revoke.id());
-        }
-        if (request instanceof CompactionRequest compaction) {
-            return "revision:" + compaction.revision() + " ";
-        }
-        if (request instanceof AlarmRequest alarm) {
-            return "action:" + alarm.action() + " " + member(alarm.memberId()) + "alarm:" + alarm.alarm() + " ";
-        }
-        return request instanceof AuthCommand change ? ofAuth(change) : "";
+        return switch (request) {
+            case RangeRequest range ->
+                interval(range.key(), range.rangeEnd())
+                        + (range.limit() > 0 ? "limit:" + range.limit() + " " : "")
+                        + (range.revision() > 0 ? "revision:" + range.revision() + " " : "");
+            case PutRequest put ->
+                interval(put.key(), Bytes.EMPTY) + "value_size:" + put.value().length() + " "
+                        + (put.lease() == 0 ? "" : lease(put.lease()));
+            case DeleteRangeRequest delete -> interval(delete.key(), delete.rangeEnd());
+            case TxnRequest txn -> {
+                var out = new StringBuilder();
+                write(txn, out);
+                yield isFull(out) ? out.substring(0, TXN_CHARS_MAX) + "... " : out.toString();
+            }
+            case LeaseGrantRequest grant ->
+                "ttl:" + grant.ttlSeconds() + " " + (grant.id() == 0 ? "" : lease(grant.id()));
+            case LeaseRevokeRequest revoke -> lease(revoke.id());
+            case CompactionRequest compaction -> "revision:" + compaction.revision() + " ";
+            case AlarmRequest alarm ->
+                "action:" + alarm.action() + " " + member(alarm.memberId()) + "alarm:" + alarm.alarm() + " ";
+            case AuthCommand change -> ofAuth(change);
+            case LeaseCheckpointRequest _,
+                    ClusterVersionSet _,
+                    ClusterMemberAttrSet _,
+                    DowngradeInfoSet _,
+                    LegacyRequest _,
+                    OtherCommand _ -> "";
+        };
     }
 
     private static String ofAuth(AuthCommand request) {
-        if (request instanceof AuthCommand.UserAdd add) {
-            return text("name", add.name()) + (add.noPassword() ? "no_password:true " : "");
-        }
-        if (request instanceof AuthCommand.UserDelete delete) {
-            return text("name", delete.name());
-        }
-        if (request instanceof AuthCommand.UserChangePassword change) {
-            return text("name", change.name());
-        }
-        if (request instanceof AuthCommand.UserGrantRole grant) {
-            return text("name", grant.user()) + text("role", grant.role());
-        }
-        if (request instanceof AuthCommand.UserRevokeRole revoke) {
-            return text("name", revoke.user()) + text("role", revoke.role());
-        }
-        if (request instanceof AuthCommand.RoleAdd add) {
-            return text("role", add.name());
-        }
-        if (request instanceof AuthCommand.RoleDelete delete) {
-            return text("role", delete.name());
-        }
-        if (request instanceof AuthCommand.RoleGrantPermission grant) {
-            var permission = grant.permission();
-            return text("role", grant.role())
-                    + (permission == null ? "" : "type:" + type(permission) + " " + of(permission.keys()));
-        }
-        return request instanceof AuthCommand.RoleRevokePermission revoke
-                ? text("role", revoke.role()) + of(revoke.keys())
-                : "";
+        return switch (request) {
+            case AuthCommand.UserAdd add -> text("name", add.name()) + (add.noPassword() ? "no_password:true " : "");
+            case AuthCommand.UserDelete delete -> text("name", delete.name());
+            case AuthCommand.UserChangePassword change -> text("name", change.name());
+            case AuthCommand.UserGrantRole grant -> text("name", grant.user()) + text("role", grant.role());
+            case AuthCommand.UserRevokeRole revoke -> text("name", revoke.user()) + text("role", revoke.role());
+            case AuthCommand.RoleAdd add -> text("role", add.name());
+            case AuthCommand.RoleDelete delete -> text("role", delete.name());
+            case AuthCommand.RoleGrantPermission grant -> {
+                var permission = grant.permission();
+                yield text("role", grant.role())
+                        + (permission == null ? "" : "type:" + type(permission) + " " + of(permission.keys()));
+            }
+            case AuthCommand.RoleRevokePermission revoke -> text("role", revoke.role()) + of(revoke.keys());
+            case AuthCommand.Enable _, AuthCommand.Disable _, AuthCommand.Authenticate _ -> "";
+        };
     }
 
     private static String type(KeyPermission permission) {
@@ -149,16 +134,21 @@ public final class RequestText {
             if (isFull(out)) {
                 return;
             }
-            if (operation instanceof RequestOp.Range op) {
-                out.append("request_range:<").append(of(op.request())).append("> ");
-            } else if (operation instanceof RequestOp.Put op) {
-                out.append("request_put:<").append(of(op.request())).append("> ");
-            } else if (operation instanceof RequestOp.DeleteRange op) {
-                out.append("request_delete_range:<").append(of(op.request())).append("> ");
-            } else if (operation instanceof RequestOp.Txn op) {
-                out.append("request_txn:<");
-                write(op.request(), out);
-                out.append("> ");
+            switch (operation) {
+                case RequestOp.Range op ->
+                    out.append("request_range:<").append(of(op.request())).append("> ");
+                case RequestOp.Put op ->
+                    out.append("request_put:<").append(of(op.request())).append("> ");
+                case RequestOp.DeleteRange op ->
+                    out.append("request_delete_range:<")
+                            .append(of(op.request()))
+                            .append("> ");
+                case RequestOp.Txn op -> {
+                    out.append("request_txn:<");
+                    write(op.request(), out);
+                    out.append("> ");
+                }
+                case RequestOp.Unset _ -> {}
             }
         }
     }

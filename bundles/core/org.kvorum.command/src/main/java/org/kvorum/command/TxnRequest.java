@@ -113,14 +113,12 @@ public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<Re
 
     private static void addTouches(List<RequestOp> branch, List<KeyAccess> all) {
         for (var op : branch) {
-            if (op instanceof RequestOp.Range range) {
-                all.addAll(range.request().touches());
-            } else if (op instanceof RequestOp.Put put) {
-                all.addAll(put.request().touches());
-            } else if (op instanceof RequestOp.DeleteRange delete) {
-                all.addAll(delete.request().touches());
-            } else if (op instanceof RequestOp.Txn txn) {
-                txn.request().addTouches(all);
+            switch (op) {
+                case RequestOp.Range range -> all.addAll(range.request().touches());
+                case RequestOp.Put put -> all.addAll(put.request().touches());
+                case RequestOp.DeleteRange delete -> all.addAll(delete.request().touches());
+                case RequestOp.Txn txn -> txn.request().addTouches(all);
+                case RequestOp.Unset _ -> {}
             }
         }
     }
