@@ -14,23 +14,21 @@ final class TermRules {
 
     /** Returns whether the role must handle the message. May change the term and the role first. */
     boolean admit(Message message) {
-        if (message instanceof Message.Propose
-                || message instanceof Message.ReadIndex
-                || message instanceof Message.TransferLeader) {
+        return switch (message) {
             // Requests of clients need not belong to a term.
-            return message.term() == 0 || joinTerm(message, 0);
-        } else if (message.term() == 0) {
-            return false;
-        } else if (message instanceof Message.Append || message instanceof Message.Heartbeat) {
-            return admitReplication(message);
-        } else if (message instanceof Message.InstallSnapshot) {
-            return joinTerm(message, message.from());
-        } else if (message instanceof Message.TimeoutNow) {
-            return joinTerm(message, 0);
-        } else if (message instanceof Message.VoteRequest request) {
-            return admitVoteRequest(request);
-        }
-        return admitResponse(message);
+            case Message.Propose _, Message.ReadIndex _, Message.TransferLeader _ ->
+                message.term() == 0 || joinTerm(message, 0);
+            case Message _ when message.term() == 0 -> false;
+            case Message.Append _, Message.Heartbeat _ -> admitReplication(message);
+            case Message.InstallSnapshot _ -> joinTerm(message, message.from());
+            case Message.TimeoutNow _ -> joinTerm(message, 0);
+            case Message.VoteRequest request -> admitVoteRequest(request);
+            case Message.AppendAccepted _,
+                    Message.AppendRejected _,
+                    Message.VoteResponse _,
+                    Message.HeartbeatResponse _,
+                    Message.ReadIndexResponse _ -> admitResponse(message);
+        };
     }
 
     /**
