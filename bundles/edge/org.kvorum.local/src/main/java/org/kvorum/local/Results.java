@@ -48,11 +48,12 @@ final class Results {
     }
 
     static GetResult get(RangeResult result) {
-        if (result instanceof RangeResult.Rows rows) {
-            return new GetResult(rows.revision(), entries(rows.kvs()), rows.more(), rows.count());
-        }
-        throw new KvorumException(
-                result instanceof RangeResult.Compacted ? ErrorCode.COMPACTED : ErrorCode.FUTURE_REVISION);
+        return switch (result) {
+            case RangeResult.Rows rows ->
+                new GetResult(rows.revision(), entries(rows.kvs()), rows.more(), rows.count());
+            case RangeResult.Compacted _ -> throw new KvorumException(ErrorCode.COMPACTED);
+            case RangeResult.FutureRevision _ -> throw new KvorumException(ErrorCode.FUTURE_REVISION);
+        };
     }
 
     /** Returns the result of a proposed write. */
@@ -77,16 +78,12 @@ final class Results {
     }
 
     private static OpResult op(org.kvorum.api.kv.TxnOpResult result) {
-        if (result instanceof RangeResult.Rows rows) {
-            return get(rows);
-        }
-        if (result instanceof WriteResult.Put put) {
-            return put(put);
-        }
-        if (result instanceof WriteResult.Deleted deleted) {
-            return delete(deleted);
-        }
-        return txn((WriteResult.Txn) result);
+        return switch (result) {
+            case RangeResult.Rows rows -> get(rows);
+            case WriteResult.Put put -> put(put);
+            case WriteResult.Deleted deleted -> delete(deleted);
+            case WriteResult.Txn txn -> txn(txn);
+        };
     }
 
     private static WriteResult accepted(WriteResult result) {
