@@ -101,23 +101,26 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
     @Override
     public CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
         ApplyResult result;
-        if (command instanceof LeaseGrantRequest grant) {
-            var granted = lessor.grant(grant.id(), grant.ttlSeconds());
-            if (granted instanceof Lessor.Grant.Refused refused) {
-                return CompletableFuture.failedFuture(new RequestException(refused.error()));
+        switch (command) {
+            case LeaseGrantRequest grant -> {
+                var granted = lessor.grant(grant.id(), grant.ttlSeconds());
+                if (granted instanceof Lessor.Grant.Refused refused) {
+                    return CompletableFuture.failedFuture(new RequestException(refused.error()));
+                }
+                result = new ApplyResult.LeaseGranted(grant.id(), grant.ttlSeconds(), store.revision());
             }
-            result = new ApplyResult.LeaseGranted(grant.id(), grant.ttlSeconds(), store.revision());
-        } else if (command instanceof LeaseRevokeRequest revoke) {
-            var keys = lessor.revoke(revoke.id());
-            store.deleteKeys(keys == null ? List.of() : keys);
-            store.publish();
-            result = new ApplyResult.LeaseRevoked(store.revision());
-        } else if (command instanceof DeleteRangeRequest delete) {
-            var deleted = store.deleteRange(delete, true);
-            store.publish();
-            result = new ApplyResult.Kv(deleted, store.revision());
-        } else {
-            throw new UnsupportedOperationException(command.toString());
+            case LeaseRevokeRequest revoke -> {
+                var keys = lessor.revoke(revoke.id());
+                store.deleteKeys(keys == null ? List.of() : keys);
+                store.publish();
+                result = new ApplyResult.LeaseRevoked(store.revision());
+            }
+            case DeleteRangeRequest delete -> {
+                var deleted = store.deleteRange(delete, true);
+                store.publish();
+                result = new ApplyResult.Kv(deleted, store.revision());
+            }
+            default -> throw new UnsupportedOperationException(command.toString());
         }
         return respond(result);
     }
