@@ -98,30 +98,31 @@ final class KvResponses {
     }
 
     private static void op(WireWriter out, TxnOpResult result) {
-        if (result instanceof RangeResult.Rows rows) {
-            out.message(1, range -> {
-                nestedHeader(range, rows.revision());
-                rows(range, rows.kvs(), rows.more(), rows.count());
-            });
-        } else if (result instanceof WriteResult.Put put) {
-            out.message(2, body -> {
-                nestedHeader(body, put.revision());
-                var prevKv = put.prevKv();
-                if (prevKv != null) {
-                    body.bytesPresent(2, prevKv);
-                }
-            });
-        } else if (result instanceof WriteResult.Deleted deleted) {
-            out.message(3, body -> {
-                nestedHeader(body, deleted.revision());
-                deleted(body, deleted);
-            });
-        } else if (result instanceof WriteResult.Txn txn) {
-            out.message(4, body -> {
-                // As in etcd, the header of a nested transaction is present but empty.
-                body.message(1, header -> {});
-                txn(body, txn);
-            });
+        switch (result) {
+            case RangeResult.Rows rows ->
+                out.message(1, range -> {
+                    nestedHeader(range, rows.revision());
+                    rows(range, rows.kvs(), rows.more(), rows.count());
+                });
+            case WriteResult.Put put ->
+                out.message(2, body -> {
+                    nestedHeader(body, put.revision());
+                    var prevKv = put.prevKv();
+                    if (prevKv != null) {
+                        body.bytesPresent(2, prevKv);
+                    }
+                });
+            case WriteResult.Deleted deleted ->
+                out.message(3, body -> {
+                    nestedHeader(body, deleted.revision());
+                    deleted(body, deleted);
+                });
+            case WriteResult.Txn txn ->
+                out.message(4, body -> {
+                    // As in etcd, the header of a nested transaction is present but empty.
+                    body.message(1, header -> {});
+                    txn(body, txn);
+                });
         }
     }
 
@@ -139,10 +140,10 @@ final class KvResponses {
         int size = TAIL;
         for (var response : txn.responses()) {
             size += TAIL;
-            if (response instanceof RangeResult.Rows rows) {
-                size += size(rows.kvs());
-            } else if (response instanceof WriteResult.Txn nested) {
-                size += size(nested);
+            switch (response) {
+                case RangeResult.Rows rows -> size += size(rows.kvs());
+                case WriteResult.Txn nested -> size += size(nested);
+                case WriteResult.Put _, WriteResult.Deleted _ -> {}
             }
         }
         return size;

@@ -118,24 +118,20 @@ public final class KvService extends MemberRpcService {
     }
 
     private Bytes written(WriteResult result) {
-        if (result instanceof WriteResult.Put put) {
-            return responses.put(put.revision(), put);
-        }
-        if (result instanceof WriteResult.Deleted deleted) {
-            return responses.deleted(deleted.revision(), deleted);
-        }
-        if (result instanceof WriteResult.Txn txn) {
-            return responses.txn(txn.revision(), txn);
-        }
-        throw RpcException.of(((WriteResult.Refused) result).error());
+        return switch (result) {
+            case WriteResult.Put put -> responses.put(put.revision(), put);
+            case WriteResult.Deleted deleted -> responses.deleted(deleted.revision(), deleted);
+            case WriteResult.Txn txn -> responses.txn(txn.revision(), txn);
+            case WriteResult.Refused refused -> throw RpcException.of(refused.error());
+        };
     }
 
     /** Returns the rows of a read. */
     static RangeResult.Rows rows(RangeResult result) {
-        if (result instanceof RangeResult.Rows rows) {
-            return rows;
-        }
-        throw new RequestException(
-                result instanceof RangeResult.Compacted ? ErrorCode.COMPACTED : ErrorCode.FUTURE_REVISION);
+        return switch (result) {
+            case RangeResult.Rows rows -> rows;
+            case RangeResult.Compacted _ -> throw new RequestException(ErrorCode.COMPACTED);
+            case RangeResult.FutureRevision _ -> throw new RequestException(ErrorCode.FUTURE_REVISION);
+        };
     }
 }

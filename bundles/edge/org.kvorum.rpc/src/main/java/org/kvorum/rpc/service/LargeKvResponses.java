@@ -47,13 +47,12 @@ final class LargeKvResponses {
     }
 
     private static boolean isStored(TxnOpResult result) {
-        if (result instanceof RangeResult.Rows rows) {
-            return rows.kvs() instanceof StoredPairs;
-        }
-        if (result instanceof WriteResult.Deleted deleted) {
-            return deleted.prevKvs() instanceof StoredPairs;
-        }
-        return result instanceof WriteResult.Txn txn && txn.responses().stream().anyMatch(LargeKvResponses::isStored);
+        return switch (result) {
+            case RangeResult.Rows rows -> rows.kvs() instanceof StoredPairs;
+            case WriteResult.Deleted deleted -> deleted.prevKvs() instanceof StoredPairs;
+            case WriteResult.Txn txn -> txn.responses().stream().anyMatch(LargeKvResponses::isStored);
+            case WriteResult.Put _ -> false;
+        };
     }
 
     private static PairsMessage rows(PairsMessage out, RangeResult.Rows rows) {
@@ -86,16 +85,12 @@ final class LargeKvResponses {
 
     private static PairsMessage operation(TxnOpResult result) {
         var out = new PairsMessage();
-        if (result instanceof RangeResult.Rows rows) {
-            return out.message(1, rows(header(rows.revision()), rows));
-        }
-        if (result instanceof WriteResult.Deleted deleted) {
-            return out.message(3, deleted(header(deleted.revision()), deleted));
-        }
-        if (result instanceof WriteResult.Txn txn) {
-            return out.message(4, txn(header(0), txn));
-        }
-        return out.fields(KvResponses.operation(result));
+        return switch (result) {
+            case RangeResult.Rows rows -> out.message(1, rows(header(rows.revision()), rows));
+            case WriteResult.Deleted deleted -> out.message(3, deleted(header(deleted.revision()), deleted));
+            case WriteResult.Txn txn -> out.message(4, txn(header(0), txn));
+            case WriteResult.Put _ -> out.fields(KvResponses.operation(result));
+        };
     }
 
     private static PairsMessage header(long revision) {
