@@ -201,10 +201,10 @@ public final class HistoryReader {
                 .setKey(from)
                 .setRangeEnd(ByteString.copyFrom(keys.rangeEnd().toByteArray()))
                 .setLimit(limit);
-        if (recoveryTarget instanceof RecoveryTarget.Revision at) {
-            request.setRevision(at.revision());
-        } else if (recoveryTarget instanceof RecoveryTarget.Time at) {
-            request.setTimeMs(at.time().toEpochMilli());
+        switch (recoveryTarget) {
+            case RecoveryTarget.Revision at -> request.setRevision(at.revision());
+            case RecoveryTarget.Time at -> request.setTimeMs(at.time().toEpochMilli());
+            case RecoveryTarget.Latest _, RecoveryTarget.Index _ -> {}
         }
         try {
             var response = calls.call(BACKUP_TIMEOUT, ApiMethod.RANGE_BACKUP, BlockingRpc.encode(request.build()));
