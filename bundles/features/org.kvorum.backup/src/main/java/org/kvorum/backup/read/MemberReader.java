@@ -66,9 +66,12 @@ public final class MemberReader {
 
     private record RestoredState(RecoveryTarget recoveryTarget, RestoreReplay replay) {
         boolean is(RecoveryTarget wanted) {
-            return wanted instanceof RecoveryTarget.Revision revision
-                    ? revision.revision() == replay.position().revision()
-                    : wanted instanceof RecoveryTarget.Time && wanted.equals(recoveryTarget);
+            return switch (wanted) {
+                case RecoveryTarget.Revision(var revision) ->
+                    revision == replay.position().revision();
+                case RecoveryTarget.Time _ -> wanted.equals(recoveryTarget);
+                case RecoveryTarget.Latest _, RecoveryTarget.Index _ -> false;
+            };
         }
     }
 

@@ -209,13 +209,12 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     }
 
     private static boolean isAfter(Position position, RecoveryTarget recoveryTarget) {
-        if (recoveryTarget instanceof RecoveryTarget.Time time) {
-            return position.time().isAfter(time.time());
-        }
-        if (recoveryTarget instanceof RecoveryTarget.Index wanted) {
-            return position.index() > wanted.index();
-        }
-        return recoveryTarget instanceof RecoveryTarget.Revision revision && position.revision() > revision.revision();
+        return switch (recoveryTarget) {
+            case RecoveryTarget.Time time -> position.time().isAfter(time.time());
+            case RecoveryTarget.Index wanted -> position.index() > wanted.index();
+            case RecoveryTarget.Revision wanted -> position.revision() > wanted.revision();
+            case RecoveryTarget.Latest _ -> false;
+        };
     }
 
     /** Returns a position with the flags that choose it. */
@@ -227,15 +226,12 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     }
 
     private static String text(RecoveryTarget recoveryTarget) {
-        if (recoveryTarget instanceof RecoveryTarget.Time time) {
-            return time.time().toString();
-        }
-        if (recoveryTarget instanceof RecoveryTarget.Index wanted) {
-            return "log index " + wanted.index();
-        }
-        return recoveryTarget instanceof RecoveryTarget.Revision revision
-                ? "revision " + revision.revision()
-                : "its latest state";
+        return switch (recoveryTarget) {
+            case RecoveryTarget.Time time -> time.time().toString();
+            case RecoveryTarget.Index wanted -> "log index " + wanted.index();
+            case RecoveryTarget.Revision wanted -> "revision " + wanted.revision();
+            case RecoveryTarget.Latest _ -> "its latest state";
+        };
     }
 
     /** Returns the planner for the time after an object was found corrupt. */

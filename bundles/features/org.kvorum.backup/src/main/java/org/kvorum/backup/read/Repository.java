@@ -210,10 +210,11 @@ public record Repository(Means means) implements BackupRepository {
      * Returns the last entry to apply. Only a time needs the last chunk for that; a revision ends the replay itself.
      */
     private long lastIndex(RestorePlan route) throws IOException {
-        if (route.recoveryTarget() instanceof RecoveryTarget.Time) {
-            return route.target(means).index();
-        }
-        return route.recoveryTarget() instanceof RecoveryTarget.Index wanted ? wanted.index() : Long.MAX_VALUE;
+        return switch (route.recoveryTarget()) {
+            case RecoveryTarget.Time _ -> route.target(means).index();
+            case RecoveryTarget.Index(var index) -> index;
+            case RecoveryTarget.Revision _, RecoveryTarget.Latest _ -> Long.MAX_VALUE;
+        };
     }
 
     private interface Work<T> {
