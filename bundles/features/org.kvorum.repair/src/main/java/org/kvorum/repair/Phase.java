@@ -28,22 +28,23 @@ sealed interface Phase {
 
     /** Returns the state after a step. Pure. */
     default Phase after(RecoveryStep step, long nanos) {
-        if (step instanceof RecoveryStep.Convince convince) {
-            long since = this instanceof Bootstrapping before && before.clusterId() == convince.clusterId()
-                    ? before.sinceNanos()
-                    : nanos;
-            return new Bootstrapping(convince.term(), convince.clusterId(), since);
-        }
-        if (step instanceof RecoveryStep.Announce announce) {
-            return new Announced(announce.id());
-        }
-        if (step instanceof RecoveryStep.Claim) {
-            return new Claiming();
-        }
-        if (step instanceof RecoveryStep.Compare || step instanceof RecoveryStep.Change) {
-            return new Repairing();
-        }
-        // A member that waits withdraws its claim: otherwise two members could wait for each other.
-        return this instanceof Announced ? this : new Waiting();
+        return switch (step) {
+            case RecoveryStep.Convince convince -> {
+                long since = this instanceof Bootstrapping before && before.clusterId() == convince.clusterId()
+                        ? before.sinceNanos()
+                        : nanos;
+                yield new Bootstrapping(convince.term(), convince.clusterId(), since);
+            }
+            case RecoveryStep.Announce announce -> new Announced(announce.id());
+            case RecoveryStep.Claim _ -> new Claiming();
+            case RecoveryStep.Compare _, RecoveryStep.Change _ -> new Repairing();
+            // A member that waits withdraws its claim: otherwise two members could wait for each other.
+            case RecoveryStep.Wait _,
+                    RecoveryStep.RequestApproval _,
+                    RecoveryStep.Refuse _,
+                    RecoveryStep.FindBackup _,
+                    RecoveryStep.Restore _,
+                    RecoveryStep.Start _ -> this instanceof Announced ? this : new Waiting();
+        };
     }
 }

@@ -259,34 +259,38 @@ final class RecoveryDriver {
         }
         phase = phase.after(step, context.nanos());
         request = Optional.empty();
-        if (step instanceof RecoveryStep.RequestApproval approval) {
-            request = Optional.of(new RepairReport.Request(
-                    approval.token(), context.settings().get(Setting.NAME), member.summary()));
-            hashes.expireSoon();
-            waitFor(approval.state(), approval.reason());
-        } else if (step instanceof RecoveryStep.Wait wait) {
-            hashes.expireSoon();
-            waitFor(wait.state(), wait.reason());
-        } else if (step instanceof RecoveryStep.Refuse refuse) {
-            recovered.completeExceptionally(new StartException(refuse.reason()));
-        } else if (step instanceof RecoveryStep.Convince) {
-            tell(State.BOOTSTRAP, "all initial members have reported that they have no data");
-        } else if (step instanceof RecoveryStep.FindBackup) {
-            selfRestore.find().ifPresent(reason -> waitFor(State.EMPTY, reason));
-        } else if (step instanceof RecoveryStep.Restore restore) {
-            tell(State.EMPTY, "restoring the backup");
-            selfRestore
-                    .restore(restore.initialMembers(), () -> recovered.complete(new RecoveryOutcome.Restart()))
-                    .ifPresent(reason -> waitFor(State.EMPTY, reason));
-        } else if (step instanceof RecoveryStep.Claim) {
-            tell(State.REPAIRING, "starting the repair");
-        } else if (step instanceof RecoveryStep.Compare compare) {
-            tell(State.REPAIRING, "comparing the hashes of the other members");
-            hashes.compare(compare.healthyQuorum());
-        } else if (step instanceof RecoveryStep.Start start) {
-            recovered.complete(start.how());
-        } else if (attempts.isDue(step, context.nanos())) {
-            return attempt((RecoveryStep.Change) step);
+        switch (step) {
+            case RecoveryStep.RequestApproval approval -> {
+                request = Optional.of(new RepairReport.Request(
+                        approval.token(), context.settings().get(Setting.NAME), member.summary()));
+                hashes.expireSoon();
+                waitFor(approval.state(), approval.reason());
+            }
+            case RecoveryStep.Wait wait -> {
+                hashes.expireSoon();
+                waitFor(wait.state(), wait.reason());
+            }
+            case RecoveryStep.Refuse refuse -> recovered.completeExceptionally(new StartException(refuse.reason()));
+            case RecoveryStep.Convince _ ->
+                tell(State.BOOTSTRAP, "all initial members have reported that they have no data");
+            case RecoveryStep.FindBackup _ -> selfRestore.find().ifPresent(reason -> waitFor(State.EMPTY, reason));
+            case RecoveryStep.Restore restore -> {
+                tell(State.EMPTY, "restoring the backup");
+                selfRestore
+                        .restore(restore.initialMembers(), () -> recovered.complete(new RecoveryOutcome.Restart()))
+                        .ifPresent(reason -> waitFor(State.EMPTY, reason));
+            }
+            case RecoveryStep.Claim _ -> tell(State.REPAIRING, "starting the repair");
+            case RecoveryStep.Compare compare -> {
+                tell(State.REPAIRING, "comparing the hashes of the other members");
+                hashes.compare(compare.healthyQuorum());
+            }
+            case RecoveryStep.Start start -> recovered.complete(start.how());
+            case RecoveryStep.Change change -> {
+                if (attempts.isDue(change, context.nanos())) {
+                    return attempt(change);
+                }
+            }
         }
         return CompletableFuture.completedFuture(null);
     }
@@ -315,47 +319,47 @@ final class RecoveryDriver {
     }
 
     private CompletionStage<?> change(RecoveryStep.Change step, BiConsumer<String, String> journal) throws IOException {
-        if (step instanceof RecoveryStep.Fetch fetch) {
-            tell(State.REPAIRING, fetch.task());
-            return member.fetchStore(fetch.source());
-        }
-        if (step instanceof RecoveryStep.Install) {
-            return rebuilt("a snapshot of another member", member.installStore());
-        }
-        if (step instanceof RecoveryStep.Replay) {
-            return rebuilt("the WAL", member.quarantine(Corruption.Part.STORE, false));
-        }
-        if (step instanceof RecoveryStep.SetFinding set) {
-            member.setFinding(set.finding());
-            if (set.finding() == null) {
-                record("resume", "starting again, because the logs of all voters belong to one history");
+        return switch (step) {
+            case RecoveryStep.Fetch fetch -> {
+                tell(State.REPAIRING, fetch.task());
+                yield member.fetchStore(fetch.source());
             }
-            recovered.complete(new RecoveryOutcome.Restart());
-            return recovered;
-        }
-        if (step instanceof RecoveryStep.Leave leave) {
-            long clusterId = leave.healthyQuorum().clusterId();
-            quarantine(
-                    clusterId, state -> state.replacing(clusterId, leave.old().id(), leave.mark()));
-            journal.accept(
-                    "remove-old-id",
-                    "removing member " + Long.toHexString(leave.old().id()) + ", which has lost its Raft state");
-            return member.proposePendingReplacement(
-                    through(leave.healthyQuorum()), clusterId, leave.old().id());
-        }
-        if (step instanceof RecoveryStep.Add add) {
-            long clusterId = add.healthyQuorum().clusterId();
-            quarantine(clusterId, state -> state.replacing(clusterId, state.memberId(), add.mark()));
-            journal.accept("add-learner", "adding a learner at " + String.join(",", add.urls()));
-            // If an earlier attempt succeeds after all, this one is rejected for its URLs.
-            var learner =
-                    new MemberInfo(context.environment().random().nextLong() | 1, "", add.urls(), List.of(), true);
-            return member.proposeLearner(through(add.healthyQuorum()), clusterId, learner, add.mark());
-        }
-        var announce = (RecoveryStep.Announce) step;
-        long clusterId = announce.healthyQuorum().clusterId();
-        quarantine(clusterId, state -> state.joining(clusterId));
-        return member.proposeStart(through(announce.healthyQuorum()), clusterId, announce.id());
+            case RecoveryStep.Install _ -> rebuilt("a snapshot of another member", member.installStore());
+            case RecoveryStep.Replay _ -> rebuilt("the WAL", member.quarantine(Corruption.Part.STORE, false));
+            case RecoveryStep.SetFinding set -> {
+                member.setFinding(set.finding());
+                if (set.finding() == null) {
+                    record("resume", "starting again, because the logs of all voters belong to one history");
+                }
+                recovered.complete(new RecoveryOutcome.Restart());
+                yield recovered;
+            }
+            case RecoveryStep.Leave leave -> {
+                long clusterId = leave.healthyQuorum().clusterId();
+                quarantine(
+                        clusterId,
+                        state -> state.replacing(clusterId, leave.old().id(), leave.mark()));
+                journal.accept(
+                        "remove-old-id",
+                        "removing member " + Long.toHexString(leave.old().id()) + ", which has lost its Raft state");
+                yield member.proposePendingReplacement(
+                        through(leave.healthyQuorum()), clusterId, leave.old().id());
+            }
+            case RecoveryStep.Add add -> {
+                long clusterId = add.healthyQuorum().clusterId();
+                quarantine(clusterId, state -> state.replacing(clusterId, state.memberId(), add.mark()));
+                journal.accept("add-learner", "adding a learner at " + String.join(",", add.urls()));
+                // If an earlier attempt succeeds after all, this one is rejected for its URLs.
+                var learner =
+                        new MemberInfo(context.environment().random().nextLong() | 1, "", add.urls(), List.of(), true);
+                yield member.proposeLearner(through(add.healthyQuorum()), clusterId, learner, add.mark());
+            }
+            case RecoveryStep.Announce announce -> {
+                long clusterId = announce.healthyQuorum().clusterId();
+                quarantine(clusterId, state -> state.joining(clusterId));
+                yield member.proposeStart(through(announce.healthyQuorum()), clusterId, announce.id());
+            }
+        };
     }
 
     /** The state comes first: after a crash, an empty directory without it would need another approval. */

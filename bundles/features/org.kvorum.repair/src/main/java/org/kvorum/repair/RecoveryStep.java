@@ -40,16 +40,14 @@ sealed interface RecoveryStep {
     sealed interface Change extends RecoveryStep {
         /** Returns what it does, for operators. */
         default String task() {
-            if (this instanceof Fetch fetch) {
-                return "downloading a snapshot from " + fetch.source().label();
-            }
-            if (this instanceof Leave) {
-                return "removing the old member ID";
-            }
-            if (this instanceof Add) {
-                return "adding a learner";
-            }
-            return this instanceof Announce ? "joining the cluster" : "rebuilding the database";
+            return switch (this) {
+                case Fetch fetch ->
+                    "downloading a snapshot from " + fetch.source().label();
+                case Leave _ -> "removing the old member ID";
+                case Add _ -> "adding a learner";
+                case Announce _ -> "joining the cluster";
+                case Install _, Replay _, SetFinding _ -> "rebuilding the database";
+            };
         }
     }
 
