@@ -27,41 +27,23 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         if (command.isNameTooLong()) {
             return ErrorCode.REQUEST_TOO_LARGE;
         }
-        if (command instanceof AuthCommand.Authenticate login) {
-            return logIn(login, index);
-        }
-        if (command instanceof AuthCommand.Enable) {
-            return enable();
-        }
-        if (command instanceof AuthCommand.Disable) {
-            disable();
-            return null;
-        }
-        if (command instanceof AuthCommand.UserAdd add) {
-            return addUser(add);
-        }
-        if (command instanceof AuthCommand.UserDelete delete) {
-            return deleteUser(delete.name());
-        }
-        if (command instanceof AuthCommand.UserChangePassword change) {
-            return changePassword(change);
-        }
-        if (command instanceof AuthCommand.UserGrantRole grant) {
-            return grantRole(grant);
-        }
-        if (command instanceof AuthCommand.UserRevokeRole revoke) {
-            return revokeRole(revoke);
-        }
-        if (command instanceof AuthCommand.RoleAdd add) {
-            return addRole(add.name());
-        }
-        if (command instanceof AuthCommand.RoleDelete delete) {
-            return deleteRole(delete.name());
-        }
-        if (command instanceof AuthCommand.RoleGrantPermission grant) {
-            return grantPermission(grant);
-        }
-        return revokePermission((AuthCommand.RoleRevokePermission) command);
+        return switch (command) {
+            case AuthCommand.Authenticate login -> logIn(login, index);
+            case AuthCommand.Enable _ -> enable();
+            case AuthCommand.Disable _ -> {
+                disable();
+                yield null;
+            }
+            case AuthCommand.UserAdd add -> addUser(add);
+            case AuthCommand.UserDelete delete -> deleteUser(delete.name());
+            case AuthCommand.UserChangePassword change -> changePassword(change);
+            case AuthCommand.UserGrantRole grant -> grantRole(grant);
+            case AuthCommand.UserRevokeRole revoke -> revokeRole(revoke);
+            case AuthCommand.RoleAdd add -> addRole(add.name());
+            case AuthCommand.RoleDelete delete -> deleteRole(delete.name());
+            case AuthCommand.RoleGrantPermission grant -> grantPermission(grant);
+            case AuthCommand.RoleRevokePermission revoke -> revokePermission(revoke);
+        };
     }
 
     private @Nullable ErrorCode logIn(AuthCommand.Authenticate login, long index) {
