@@ -224,12 +224,11 @@ final class BackendMembership implements Membership {
             return;
         }
         var command = Envelope.decode(entry.data()).command();
-        if (command instanceof LegacyRequest request) {
-            apply(request);
-        } else if (command instanceof ClusterMemberAttrSet attributes) {
-            apply(attributes);
-        } else if (command instanceof ClusterVersionSet version) {
-            apply(version);
+        switch (command) {
+            case LegacyRequest request -> apply(request);
+            case ClusterMemberAttrSet attributes -> apply(attributes);
+            case ClusterVersionSet version -> apply(version);
+            default -> {}
         }
     }
 
