@@ -118,14 +118,12 @@ final class TxnRun {
         boolean succeeded = holds(txn.compare());
         outcomes.add(succeeded);
         for (var op : succeeded ? txn.success() : txn.failure()) {
-            ErrorCode refused = null;
-            if (op instanceof RequestOp.Put put) {
-                refused = check(put.request());
-            } else if (op instanceof RequestOp.Range range) {
-                refused = check(range.request());
-            } else if (op instanceof RequestOp.Txn nested) {
-                refused = prepare(nested.request());
-            }
+            var refused = switch (op) {
+                case RequestOp.Put(var put) -> check(put);
+                case RequestOp.Range(var range) -> check(range);
+                case RequestOp.Txn(var nested) -> prepare(nested);
+                case RequestOp.DeleteRange _, RequestOp.Unset _ -> null;
+            };
             if (refused != null) {
                 return refused;
             }
@@ -211,16 +209,16 @@ final class TxnRun {
         boolean succeeded = outcomes.remove();
         var responses = new ArrayList<TxnOpResult>();
         for (var op : succeeded ? txn.success() : txn.failure()) {
-            if (op instanceof RequestOp.Range range) {
-                if (wantReads && !dropsPairs()) {
-                    var rows = read(range.request());
-                    count(rows.kvs());
-                    responses.add(rows);
+            switch (op) {
+                case RequestOp.Range range -> {
+                    if (wantReads && !dropsPairs()) {
+                        var rows = read(range.request());
+                        count(rows.kvs());
+                        responses.add(rows);
+                    }
                 }
-            } else if (op instanceof RequestOp.Txn nested) {
-                responses.add(execute(nested.request()));
-            } else {
-                responses.add(write(op));
+                case RequestOp.Txn nested -> responses.add(execute(nested.request()));
+                case RequestOp.Put _, RequestOp.DeleteRange _, RequestOp.Unset _ -> responses.add(write(op));
             }
         }
         return new WriteResult.Txn(revisionSoFar(), succeeded, responses);
@@ -279,24 +277,28 @@ final class TxnRun {
         if (writer == null) {
             throw new IllegalArgumentException("a read-only transaction contains a write");
         }
-        if (op instanceof RequestOp.Put put) {
-            var result = writer.put(put.request());
-            var previous = result.prevKv();
-            if (previous == null) {
-                return result;
+        return switch (op) {
+            case RequestOp.Put put -> {
+                var result = writer.put(put.request());
+                var previous = result.prevKv();
+                if (previous == null) {
+                    yield result;
+                }
+                if (dropsPairs()) {
+                    yield new WriteResult.Put(result.revision(), null);
+                }
+                responseBytesLeft -= previous.length();
+                yield result;
             }
-            if (dropsPairs()) {
-                return new WriteResult.Put(result.revision(), null);
+            case RequestOp.DeleteRange delete -> {
+                var result = writer.delete(
+                        delete.request().range(), delete.request().prevKv() && wantReads && !dropsPairs(), isLazy());
+                count(result.prevKvs());
+                yield result;
             }
-            responseBytesLeft -= previous.length();
-            return result;
-        } else if (op instanceof RequestOp.DeleteRange delete) {
-            var result = writer.delete(
-                    delete.request().range(), delete.request().prevKv() && wantReads && !dropsPairs(), isLazy());
-            count(result.prevKvs());
-            return result;
-        }
-        throw new IllegalArgumentException("an operation with no variant passed the checks of the edge");
+            case RequestOp.Range _, RequestOp.Txn _, RequestOp.Unset _ ->
+                throw new IllegalArgumentException("an operation with no variant passed the checks of the edge");
+        };
     }
 
     private long revisionSoFar() {
