@@ -160,7 +160,7 @@ final class AuditLog implements AutoCloseable {
                 var next = policy.boundAfter(key);
                 key = next == null ? null : lessor.firstKey(touch.lease(), next);
             }
-            return keys;
+            return List.copyOf(keys);
         }
 
         /** Writes the line, if the policy includes it or the request was denied. */
@@ -198,12 +198,13 @@ final class AuditLog implements AutoCloseable {
         private void addWrites(TxnRequest txn, KeyLines keys) {
             for (var branch : List.of(txn.success(), txn.failure())) {
                 for (var op : branch) {
-                    if (op instanceof RequestOp.Put put) {
-                        keys.append(KeyRange.single(put.request().key()));
-                    } else if (op instanceof RequestOp.DeleteRange delete) {
-                        keys.append(delete.request().range());
-                    } else if (op instanceof RequestOp.Txn nested) {
-                        addWrites(nested.request(), keys);
+                    switch (op) {
+                        case RequestOp.Put put ->
+                            keys.append(KeyRange.single(put.request().key()));
+                        case RequestOp.DeleteRange delete ->
+                            keys.append(delete.request().range());
+                        case RequestOp.Txn nested -> addWrites(nested.request(), keys);
+                        case RequestOp.Range _, RequestOp.Unset _ -> {}
                     }
                 }
             }
@@ -217,14 +218,15 @@ final class AuditLog implements AutoCloseable {
             var branch = result.succeeded() ? txn.success() : txn.failure();
             for (int i = 0; i < result.responses().size(); i++) {
                 var response = result.responses().get(i);
-                if (branch.get(i) instanceof RequestOp.Put put) {
-                    keys.append(KeyRange.single(put.request().key()));
-                } else if (branch.get(i) instanceof RequestOp.DeleteRange delete
-                        && response instanceof WriteResult.Deleted done
-                        && 0 < done.deleted()) {
-                    keys.append(delete.request().range());
-                } else if (branch.get(i) instanceof RequestOp.Txn nested && response instanceof WriteResult.Txn inner) {
-                    addChanges(nested.request(), inner, keys);
+                switch (branch.get(i)) {
+                    case RequestOp.Put put ->
+                        keys.append(KeyRange.single(put.request().key()));
+                    case RequestOp.DeleteRange delete
+                    when response instanceof WriteResult.Deleted done && 0 < done.deleted() ->
+                        keys.append(delete.request().range());
+                    case RequestOp.Txn nested
+                    when response instanceof WriteResult.Txn inner -> addChanges(nested.request(), inner, keys);
+                    case RequestOp.Range _, RequestOp.DeleteRange _, RequestOp.Txn _, RequestOp.Unset _ -> {}
                 }
             }
         }
@@ -294,13 +296,12 @@ final class AuditLog implements AutoCloseable {
     /** Returns the error that a member returns as a result; {@code null} for none. */
     private static @Nullable RequestException refusalIn(@Nullable Object reply) {
         var result = reply instanceof ApplyResult.Kv kv ? kv.result() : reply;
-        if (result instanceof WriteResult.Refused refused) {
-            return new RequestException(refused.error());
-        }
-        if (result instanceof RangeResult.Compacted) {
-            return new RequestException(ErrorCode.COMPACTED);
-        }
-        return result instanceof RangeResult.FutureRevision ? new RequestException(ErrorCode.FUTURE_REVISION) : null;
+        return switch (result) {
+            case WriteResult.Refused refused -> new RequestException(refused.error());
+            case RangeResult.Compacted _ -> new RequestException(ErrorCode.COMPACTED);
+            case RangeResult.FutureRevision _ -> new RequestException(ErrorCode.FUTURE_REVISION);
+            case null, default -> null;
+        };
     }
 
     /** Adds the fields for what a request has done. */
