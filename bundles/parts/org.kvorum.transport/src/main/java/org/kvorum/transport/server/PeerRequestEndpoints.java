@@ -192,11 +192,10 @@ final class PeerRequestEndpoints {
     }
 
     private static void hashed(HttpExchange exchange, KvHash hash) {
-        if (hash instanceof KvHash.Value value) {
-            HttpResponses.json(exchange, 200, JsonResponses.hash(value));
-        } else {
-            HttpResponses.text(
-                    exchange, 400, hash instanceof KvHash.Compacted ? HttpPeerClient.COMPACTED : HttpPeerClient.FUTURE);
+        switch (hash) {
+            case KvHash.Value value -> HttpResponses.json(exchange, 200, JsonResponses.hash(value));
+            case KvHash.Compacted _ -> HttpResponses.text(exchange, 400, HttpPeerClient.COMPACTED);
+            case KvHash.FutureRevision _ -> HttpResponses.text(exchange, 400, HttpPeerClient.FUTURE);
         }
     }
 
@@ -214,16 +213,14 @@ final class PeerRequestEndpoints {
 
     private void lease(HttpExchange exchange, CompletionStage<PeerLeaseResponse> response) {
         later(exchange, response, reply -> {
-            if (reply instanceof PeerLeaseResponse.Renewed renewed) {
-                exchange.respond(200, PROTOBUF, LeaseMessages.renewed(renewed));
-            } else if (reply instanceof PeerLeaseResponse.Alive alive) {
-                exchange.respond(200, PROTOBUF, LeaseMessages.alive(alive));
-            } else if (reply instanceof PeerLeaseResponse.NotFound) {
-                HttpResponses.text(exchange, 404, "lease not found");
-            } else if (reply instanceof PeerLeaseResponse.Refused refused) {
-                HttpResponses.text(exchange, 400, refused.reason());
-            } else {
-                HttpResponses.text(exchange, 408, "waiting for node to catch up its applied index has timed out");
+            switch (reply) {
+                case PeerLeaseResponse.Renewed renewed ->
+                    exchange.respond(200, PROTOBUF, LeaseMessages.renewed(renewed));
+                case PeerLeaseResponse.Alive alive -> exchange.respond(200, PROTOBUF, LeaseMessages.alive(alive));
+                case PeerLeaseResponse.NotFound _ -> HttpResponses.text(exchange, 404, "lease not found");
+                case PeerLeaseResponse.Refused refused -> HttpResponses.text(exchange, 400, refused.reason());
+                case PeerLeaseResponse.Behind _ ->
+                    HttpResponses.text(exchange, 408, "waiting for node to catch up its applied index has timed out");
             }
         });
     }
@@ -239,14 +236,11 @@ final class PeerRequestEndpoints {
         }
         var token = exchange.requestHeaders().get(HttpHeaderNames.AUTHORIZATION, "");
         later(exchange, service.promote(id, token), reply -> {
-            if (reply instanceof PromoteReply.Promoted promoted) {
-                members(exchange, promoted.members());
-            } else if (reply instanceof PromoteReply.NoSuchMember) {
-                HttpResponses.text(exchange, 404, unknown);
-            } else if (reply instanceof PromoteReply.NotReady refused) {
-                HttpResponses.text(exchange, 412, refused.reason());
-            } else {
-                HttpResponses.internalError(exchange);
+            switch (reply) {
+                case PromoteReply.Promoted promoted -> members(exchange, promoted.members());
+                case PromoteReply.NoSuchMember _ -> HttpResponses.text(exchange, 404, unknown);
+                case PromoteReply.NotReady refused -> HttpResponses.text(exchange, 412, refused.reason());
+                case PromoteReply.Failed _ -> HttpResponses.internalError(exchange);
             }
         });
     }
