@@ -3,13 +3,21 @@ package org.kvorum.server.apply;
 
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.AuthCommand;
+import org.kvorum.command.ClusterMemberAttrSet;
+import org.kvorum.command.ClusterVersionSet;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.DowngradeInfoSet;
 import org.kvorum.command.Envelope;
+import org.kvorum.command.LeaseCheckpointRequest;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
+import org.kvorum.command.LegacyRequest;
+import org.kvorum.command.OtherCommand;
 import org.kvorum.command.PutRequest;
+import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.raft.Outcome;
 
@@ -30,11 +38,22 @@ public record AlarmGuard(Alarms alarms, CommandExecutor next) implements Command
     }
 
     private static boolean changesData(Command command) {
-        return command instanceof PutRequest
-                || command instanceof DeleteRangeRequest
-                || command instanceof TxnRequest
-                || command instanceof CompactionRequest
-                || command instanceof LeaseGrantRequest
-                || command instanceof LeaseRevokeRequest;
+        return switch (command) {
+            case PutRequest _,
+                    DeleteRangeRequest _,
+                    TxnRequest _,
+                    CompactionRequest _,
+                    LeaseGrantRequest _,
+                    LeaseRevokeRequest _ -> true;
+            case RangeRequest _,
+                    LeaseCheckpointRequest _,
+                    AlarmRequest _,
+                    ClusterVersionSet _,
+                    ClusterMemberAttrSet _,
+                    DowngradeInfoSet _,
+                    AuthCommand _,
+                    LegacyRequest _,
+                    OtherCommand _ -> false;
+        };
     }
 }

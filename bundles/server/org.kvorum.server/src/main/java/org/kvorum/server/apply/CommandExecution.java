@@ -22,6 +22,7 @@ import org.kvorum.command.LeaseCheckpointRequest;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.command.LegacyRequest;
+import org.kvorum.command.OtherCommand;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
@@ -70,53 +71,33 @@ public final class CommandExecution implements CommandExecutor {
     public Outcome execute(Envelope request, long index, boolean wanted) {
         var command = request.command();
         // The most frequent commands come first.
-        if (command instanceof PutRequest put) {
-            return written(store.put(put));
-        }
-        if (command instanceof TxnRequest txn) {
-            return written(store.txn(txn, wanted));
-        }
-        if (command instanceof DeleteRangeRequest delete) {
-            return written(store.deleteRange(delete, wanted));
-        }
-        if (command instanceof LeaseGrantRequest grant) {
-            return granted(lessor.grant(grant.id(), grant.ttlSeconds()));
-        }
-        if (command instanceof LeaseRevokeRequest revoke) {
-            return revoke(revoke.id());
-        }
-        if (command instanceof LeaseCheckpointRequest checkpoint) {
-            lessor.checkpoint(checkpoint.checkpoints());
-            return done();
-        }
-        if (command instanceof CompactionRequest compaction) {
-            return compacted(store.compact(compaction.revision()));
-        }
-        if (command instanceof AlarmRequest alarm) {
-            return new Outcome.Done(new ApplyResult.Alarms(alarms.apply(alarm), revision()));
-        }
-        if (command instanceof ClusterMemberAttrSet attributes) {
-            membership.apply(attributes);
-            return done();
-        }
-        if (command instanceof ClusterVersionSet version) {
-            return versionChanged(() -> membership.apply(version));
-        }
-        if (command instanceof DowngradeInfoSet downgrade) {
-            membership.apply(downgrade);
-            return done();
-        }
-        if (command instanceof LegacyRequest legacy) {
-            return versionChanged(() -> membership.apply(legacy));
-        }
-        if (command instanceof RangeRequest range) {
-            return wanted ? read(store.range(range)) : done();
-        }
-        if (command instanceof AuthCommand change) {
-            return authChanged(change, index);
-        }
-        // A command that only newer or older versions know. Ignore it, as etcd ignores unknown fields.
-        return done();
+        return switch (command) {
+            case PutRequest put -> written(store.put(put));
+            case TxnRequest txn -> written(store.txn(txn, wanted));
+            case DeleteRangeRequest delete -> written(store.deleteRange(delete, wanted));
+            case LeaseGrantRequest grant -> granted(lessor.grant(grant.id(), grant.ttlSeconds()));
+            case LeaseRevokeRequest revoke -> revoke(revoke.id());
+            case LeaseCheckpointRequest checkpoint -> {
+                lessor.checkpoint(checkpoint.checkpoints());
+                yield done();
+            }
+            case CompactionRequest compaction -> compacted(store.compact(compaction.revision()));
+            case AlarmRequest alarm -> new Outcome.Done(new ApplyResult.Alarms(alarms.apply(alarm), revision()));
+            case ClusterMemberAttrSet attributes -> {
+                membership.apply(attributes);
+                yield done();
+            }
+            case ClusterVersionSet version -> versionChanged(() -> membership.apply(version));
+            case DowngradeInfoSet downgrade -> {
+                membership.apply(downgrade);
+                yield done();
+            }
+            case LegacyRequest legacy -> versionChanged(() -> membership.apply(legacy));
+            case RangeRequest range -> wanted ? read(store.range(range)) : done();
+            case AuthCommand change -> authChanged(change, index);
+            // A command that only newer or older versions know. Ignore it, as etcd ignores unknown fields.
+            case OtherCommand _ -> done();
+        };
     }
 
     private Outcome authChanged(AuthCommand command, long index) {
@@ -168,34 +149,33 @@ public final class CommandExecution implements CommandExecutor {
     }
 
     private Outcome written(WriteResult result) {
-        if (result instanceof WriteResult.Refused refused) {
-            return new Outcome.Refused(refused.error());
-        }
-        long made = 0;
-        if (result instanceof WriteResult.Put put) {
-            made = put.revision();
-        } else if (result instanceof WriteResult.Deleted deleted) {
-            made = deleted.revision();
-        } else if (result instanceof WriteResult.Txn txn) {
-            made = txn.revision();
-        }
+        return switch (result) {
+            case WriteResult.Refused refused -> new Outcome.Refused(refused.error());
+            case WriteResult.Put put -> written(put, put.revision());
+            case WriteResult.Deleted deleted -> written(deleted, deleted.revision());
+            case WriteResult.Txn txn -> written(txn, txn.revision());
+        };
+    }
+
+    private Outcome written(WriteResult result, long made) {
         revision = made;
         return new Outcome.Done(new ApplyResult.Kv(result, made));
     }
 
     private static Outcome read(RangeResult result) {
-        if (result instanceof RangeResult.Rows rows) {
-            return new Outcome.Done(new ApplyResult.Done(rows.revision()));
-        }
-        return new Outcome.Refused(
-                result instanceof RangeResult.Compacted ? ErrorCode.COMPACTED : ErrorCode.FUTURE_REVISION);
+        return switch (result) {
+            case RangeResult.Rows rows -> new Outcome.Done(new ApplyResult.Done(rows.revision()));
+            case RangeResult.Compacted _ -> new Outcome.Refused(ErrorCode.COMPACTED);
+            case RangeResult.FutureRevision _ -> new Outcome.Refused(ErrorCode.FUTURE_REVISION);
+        };
     }
 
     private Outcome granted(Lessor.Grant grant) {
-        if (grant instanceof Lessor.Grant.Granted granted) {
-            return new Outcome.Done(new ApplyResult.LeaseGranted(granted.id(), granted.ttlSeconds(), revision()));
-        }
-        return new Outcome.Refused(((Lessor.Grant.Refused) grant).error());
+        return switch (grant) {
+            case Lessor.Grant.Granted granted ->
+                new Outcome.Done(new ApplyResult.LeaseGranted(granted.id(), granted.ttlSeconds(), revision()));
+            case Lessor.Grant.Refused(var error) -> new Outcome.Refused(error);
+        };
     }
 
     private Outcome revoke(long id) {

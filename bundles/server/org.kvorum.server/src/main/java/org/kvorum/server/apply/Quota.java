@@ -5,9 +5,21 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.AuthCommand;
+import org.kvorum.command.ClusterMemberAttrSet;
+import org.kvorum.command.ClusterVersionSet;
 import org.kvorum.command.Command;
+import org.kvorum.command.CompactionRequest;
+import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.DowngradeInfoSet;
+import org.kvorum.command.LeaseCheckpointRequest;
 import org.kvorum.command.LeaseGrantRequest;
+import org.kvorum.command.LeaseRevokeRequest;
+import org.kvorum.command.LegacyRequest;
+import org.kvorum.command.OtherCommand;
 import org.kvorum.command.PutRequest;
+import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.server.settings.HeapUse;
@@ -63,13 +75,23 @@ public record Quota(
 
     /** Estimates the bytes that a command adds to the data; 0 if it adds none. */
     static long cost(Command command) {
-        if (command instanceof PutRequest put) {
-            return cost(put);
-        }
-        if (command instanceof TxnRequest txn) {
-            return cost(txn);
-        }
-        return command instanceof LeaseGrantRequest ? LEASE_BYTES : 0;
+        return switch (command) {
+            case PutRequest put -> cost(put);
+            case TxnRequest txn -> cost(txn);
+            case LeaseGrantRequest _ -> LEASE_BYTES;
+            case RangeRequest _,
+                    DeleteRangeRequest _,
+                    CompactionRequest _,
+                    LeaseRevokeRequest _,
+                    LeaseCheckpointRequest _,
+                    AlarmRequest _,
+                    ClusterVersionSet _,
+                    ClusterMemberAttrSet _,
+                    DowngradeInfoSet _,
+                    AuthCommand _,
+                    LegacyRequest _,
+                    OtherCommand _ -> 0;
+        };
     }
 
     private static long cost(PutRequest put) {
@@ -83,10 +105,10 @@ public record Quota(
     private static long cost(List<RequestOp> branch) {
         long sum = 0;
         for (var op : branch) {
-            if (op instanceof RequestOp.Put put) {
-                sum += cost(put.request());
-            } else if (op instanceof RequestOp.Txn nested) {
-                sum += cost(nested.request());
+            switch (op) {
+                case RequestOp.Put put -> sum += cost(put.request());
+                case RequestOp.Txn nested -> sum += cost(nested.request());
+                case RequestOp.Range _, RequestOp.DeleteRange _, RequestOp.Unset _ -> {}
             }
         }
         return sum;

@@ -257,17 +257,19 @@ public final class Promotion {
         }
 
         private void answered(@Nullable PromoteReply reply, @Nullable Throwable failure) {
-            if (reply instanceof PromoteReply.Promoted promoted) {
-                var members = promoted.members();
-                var member = members.stream().filter(one -> one.id() == id).findFirst();
-                respond(new MemberChange(member, members));
-            } else if (reply instanceof PromoteReply.NoSuchMember) {
-                fail(ErrorCode.MEMBER_NOT_FOUND);
-            } else if (reply instanceof PromoteReply.NotReady refusal) {
-                boolean behind = refusal.reason().contains("in sync with leader");
-                fail(behind ? ErrorCode.LEARNER_NOT_READY : ErrorCode.MEMBER_NOT_LEARNER);
-            } else {
-                again(ErrorCode.TIMEOUT);
+            switch (reply) {
+                case PromoteReply.Promoted promoted -> {
+                    var members = promoted.members();
+                    var member = members.stream().filter(one -> one.id() == id).findFirst();
+                    respond(new MemberChange(member, members));
+                }
+                case PromoteReply.NoSuchMember _ -> fail(ErrorCode.MEMBER_NOT_FOUND);
+                case PromoteReply.NotReady refusal -> {
+                    boolean behind = refusal.reason().contains("in sync with leader");
+                    fail(behind ? ErrorCode.LEARNER_NOT_READY : ErrorCode.MEMBER_NOT_LEARNER);
+                }
+                case PromoteReply.Failed _ -> again(ErrorCode.TIMEOUT);
+                case null -> again(ErrorCode.TIMEOUT);
             }
         }
 

@@ -29,12 +29,11 @@ final class ProgressMeter {
      * Notes the terms that begin with a transfer, and the commit index of a leader that sends no reports; any thread.
      */
     void received(Message message) {
-        if (message instanceof Message.Append append) {
-            leaderCommit = append.commit();
-        } else if (message instanceof Message.TimeoutNow) {
-            transferTerm = message.term() + 1;
-        } else if (message instanceof Message.VoteRequest request && request.transfer()) {
-            transferTerm = message.term();
+        switch (message) {
+            case Message.Append append -> leaderCommit = append.commit();
+            case Message.TimeoutNow _ -> transferTerm = message.term() + 1;
+            case Message.VoteRequest request when request.transfer() -> transferTerm = message.term();
+            default -> {}
         }
     }
 

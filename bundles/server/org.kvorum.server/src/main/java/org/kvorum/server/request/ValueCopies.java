@@ -128,10 +128,10 @@ final class ValueCopies {
     private static long sum(List<RequestOp> branch, ToLongFunction<PutRequest> size) {
         long bytes = 0;
         for (var op : branch) {
-            if (op instanceof RequestOp.Put put && put.request().ignoreValue()) {
-                bytes += size.applyAsLong(put.request());
-            } else if (op instanceof RequestOp.Txn nested) {
-                bytes += sum(nested.request(), size);
+            switch (op) {
+                case RequestOp.Put put when put.request().ignoreValue() -> bytes += size.applyAsLong(put.request());
+                case RequestOp.Txn nested -> bytes += sum(nested.request(), size);
+                case RequestOp.Range _, RequestOp.Put _, RequestOp.DeleteRange _, RequestOp.Unset _ -> {}
             }
         }
         return bytes;

@@ -29,19 +29,15 @@ public final class CorruptionClassifier {
 
     private static @Nullable Corruption reportedBy(Throwable cause) {
         var message = String.valueOf(cause.getMessage());
-        if (cause instanceof RestartException restart) {
-            return restart.corruption();
-        } else if (cause instanceof StartException refusal) {
-            return refusal.corruption().orElse(null);
-        } else if (cause instanceof CorruptWalException log) {
-            return new Corruption(Corruption.Part.LOG, log.finding());
-        } else if (cause instanceof CorruptStoreException store) {
-            return new Corruption(Corruption.Part.STORE, store.finding());
-        } else if (cause instanceof LostEntriesError) {
-            return new Corruption(Corruption.Part.ROLLBACK, message);
-        } else if (cause instanceof DivergedLogError) {
-            return new Corruption(Corruption.Part.HISTORY, message);
-        }
-        return cause instanceof SnapshotException ? new Corruption(Corruption.Part.STORE, message) : null;
+        return switch (cause) {
+            case RestartException restart -> restart.corruption();
+            case StartException refusal -> refusal.corruption().orElse(null);
+            case CorruptWalException log -> new Corruption(Corruption.Part.LOG, log.finding());
+            case CorruptStoreException store -> new Corruption(Corruption.Part.STORE, store.finding());
+            case LostEntriesError _ -> new Corruption(Corruption.Part.ROLLBACK, message);
+            case DivergedLogError _ -> new Corruption(Corruption.Part.HISTORY, message);
+            case SnapshotException _ -> new Corruption(Corruption.Part.STORE, message);
+            default -> null;
+        };
     }
 }
