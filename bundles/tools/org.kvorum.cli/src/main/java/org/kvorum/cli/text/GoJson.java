@@ -31,18 +31,18 @@ public final class GoJson {
 
     /** Returns a value for a {@link Json} object, which knows neither messages nor their byte strings. */
     public static Object convert(Object value) {
-        if (value instanceof Message message) {
-            return message(message);
-        } else if (value instanceof Map<?, ?> map) {
-            var object = new Json();
-            map.forEach((key, field) -> object.put(String.valueOf(key), convert(field)));
-            return object;
-        } else if (value instanceof List<?> list) {
-            return list.stream().map(GoJson::convert).toList();
-        } else if (value instanceof ByteString bytes) {
-            return Base64.getEncoder().encodeToString(bytes.toByteArray());
-        }
-        return value instanceof EnumValueDescriptor constant ? constant.getNumber() : value;
+        return switch (value) {
+            case Message message -> message(message);
+            case Map<?, ?> map -> {
+                var object = new Json();
+                map.forEach((key, field) -> object.put(String.valueOf(key), convert(field)));
+                yield object;
+            }
+            case List<?> list -> list.stream().map(GoJson::convert).toList();
+            case ByteString bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray());
+            case EnumValueDescriptor constant -> constant.getNumber();
+            default -> value;
+        };
     }
 
     /** Returns a new object with the fields of a message that are set. */
