@@ -50,25 +50,22 @@ final class Settings {
                 .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
                 .toList();
         var outcome = new SettingsReader(new SystemHost()).read(line, Map.of());
-        if (outcome instanceof CommandLineAction.Run run) {
-            run.notices().forEach(Settings::log);
-            // On a command line, empty URLs mean the default.
-            return config.text(Setting.LISTEN_PEER_URLS, "").isEmpty()
-                    ? run.settings().with(Setting.LISTEN_PEER_URLS, List.of())
-                    : run.settings();
-        }
-        throw new KvorumServerException(reason(outcome));
-    }
-
-    private static String reason(CommandLineAction outcome) {
-        if (outcome instanceof CommandLineAction.Misuse misuse) {
-            return misuse.reason();
-        }
-        if (outcome instanceof CommandLineAction.Refusal refusal) {
-            var last = refusal.notices().get(refusal.notices().size() - 1);
-            return String.valueOf(last.fields().getOrDefault("error", last.message()));
-        }
-        return "an embedded server does not support --version and --help";
+        return switch (outcome) {
+            case CommandLineAction.Run run -> {
+                run.notices().forEach(Settings::log);
+                // On a command line, empty URLs mean the default.
+                yield config.text(Setting.LISTEN_PEER_URLS, "").isEmpty()
+                        ? run.settings().with(Setting.LISTEN_PEER_URLS, List.of())
+                        : run.settings();
+            }
+            case CommandLineAction.Misuse misuse -> throw new KvorumServerException(misuse.reason());
+            case CommandLineAction.Refusal refusal -> {
+                var last = refusal.notices().getLast();
+                throw new KvorumServerException(String.valueOf(last.fields().getOrDefault("error", last.message())));
+            }
+            case CommandLineAction.Help _, CommandLineAction.Version _ ->
+                throw new KvorumServerException("an embedded server does not support --version and --help");
+        };
     }
 
     private static void log(Notice notice) {
