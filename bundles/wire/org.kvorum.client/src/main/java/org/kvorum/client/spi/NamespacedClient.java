@@ -112,23 +112,19 @@ record NamespacedClient(AbstractClient client, Bytes prefix) implements Client, 
     }
 
     private Op add(Op op) {
-        if (op instanceof Get get) {
-            return get.keys(add(get.keys()));
-        }
-        if (op instanceof Put put) {
-            return new Put(add(put.key()), put.value(), put.lease(), put.previous());
-        }
-        if (op instanceof Delete delete) {
-            return new Delete(add(delete.keys()), delete.previous());
-        }
-        var txn = (Txn) op;
-        return new Txn(
-                txn.conditions().stream()
-                        .map(each -> new TxnCondition(
-                                add(each.keys()), each.target(), each.relation(), each.number(), each.value()))
-                        .toList(),
-                txn.success().stream().map(this::add).toList(),
-                txn.failure().stream().map(this::add).toList());
+        return switch (op) {
+            case Get get -> get.keys(add(get.keys()));
+            case Put put -> new Put(add(put.key()), put.value(), put.lease(), put.previous());
+            case Delete delete -> new Delete(add(delete.keys()), delete.previous());
+            case Txn txn ->
+                new Txn(
+                        txn.conditions().stream()
+                                .map(each -> new TxnCondition(
+                                        add(each.keys()), each.target(), each.relation(), each.number(), each.value()))
+                                .toList(),
+                        txn.success().stream().map(this::add).toList(),
+                        txn.failure().stream().map(this::add).toList());
+        };
     }
 
     private Bytes strip(Bytes key) {
@@ -153,24 +149,22 @@ record NamespacedClient(AbstractClient client, Bytes prefix) implements Client, 
     }
 
     private OpResult strip(OpResult result) {
-        if (result instanceof GetResult get) {
-            return new GetResult(
-                    get.revision(), get.entries().stream().map(this::strip).toList(), get.more(), get.count());
-        }
-        if (result instanceof PutResult put) {
-            return new PutResult(put.revision(), put.previous().map(this::strip));
-        }
-        if (result instanceof DeleteResult delete) {
-            return new DeleteResult(
-                    delete.revision(),
-                    delete.deleted(),
-                    delete.previous().stream().map(this::strip).toList());
-        }
-        var txn = (TxnResult) result;
-        return new TxnResult(
-                txn.revision(),
-                txn.succeeded(),
-                txn.results().stream().map(this::strip).toList());
+        return switch (result) {
+            case GetResult get ->
+                new GetResult(
+                        get.revision(), get.entries().stream().map(this::strip).toList(), get.more(), get.count());
+            case PutResult put -> new PutResult(put.revision(), put.previous().map(this::strip));
+            case DeleteResult delete ->
+                new DeleteResult(
+                        delete.revision(),
+                        delete.deleted(),
+                        delete.previous().stream().map(this::strip).toList());
+            case TxnResult txn ->
+                new TxnResult(
+                        txn.revision(),
+                        txn.succeeded(),
+                        txn.results().stream().map(this::strip).toList());
+        };
     }
 
     private record Keys(NamespacedClient view, KvClient keys) implements KvClient {

@@ -122,9 +122,12 @@ final class RemoteKeyValue implements KvClient {
     }
 
     private static boolean changedKeys(OpResult result) {
-        return result instanceof PutResult
-                || (result instanceof DeleteResult delete && delete.deleted() > 0)
-                || (result instanceof TxnResult txn && txn.results().stream().anyMatch(RemoteKeyValue::changedKeys));
+        return switch (result) {
+            case GetResult _ -> false;
+            case PutResult _ -> true;
+            case DeleteResult delete -> delete.deleted() > 0;
+            case TxnResult txn -> txn.results().stream().anyMatch(RemoteKeyValue::changedKeys);
+        };
     }
 
     private <T> CompletableFuture<T> deliver(CompletableFuture<T> call) {

@@ -60,16 +60,12 @@ public final class RequestConverter {
     }
 
     private static RequestOp op(Op op) {
-        if (op instanceof Get get) {
-            return new RequestOp.Range(range(get));
-        }
-        if (op instanceof Put put) {
-            return new RequestOp.Put(put(put));
-        }
-        if (op instanceof Delete delete) {
-            return new RequestOp.DeleteRange(delete(delete));
-        }
-        return new RequestOp.Txn(txn((Txn) op));
+        return switch (op) {
+            case Get get -> new RequestOp.Range(range(get));
+            case Put put -> new RequestOp.Put(put(put));
+            case Delete delete -> new RequestOp.DeleteRange(delete(delete));
+            case Txn txn -> new RequestOp.Txn(txn(txn));
+        };
     }
 
     private static Compare compare(TxnCondition condition) {
