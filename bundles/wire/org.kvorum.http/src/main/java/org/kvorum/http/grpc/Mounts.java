@@ -102,9 +102,10 @@ public final class Mounts {
     }
 
     private static String type(RpcMethod method) {
-        if (method instanceof RpcMethod.Unary) {
-            return "unary";
-        }
-        return method instanceof RpcMethod.ServerStreaming ? "server_stream" : "bidi_stream";
+        return switch (method) {
+            case RpcMethod.Unary _ -> "unary";
+            case RpcMethod.ServerStreaming _ -> "server_stream";
+            case RpcMethod.Bidirectional _ -> "bidi_stream";
+        };
     }
 }

@@ -158,16 +158,15 @@ final class WebSocketBridge extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (message instanceof CloseWebSocketFrame close) {
-            var unused = ctx.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
-        } else if (message instanceof PingWebSocketFrame ping) {
-            var unused = ctx.writeAndFlush(new PongWebSocketFrame(ping.content()));
-        } else if (message instanceof WebSocketFrame frame && !(message instanceof PongWebSocketFrame)) {
-            ctx.fireChannelRead(new DefaultHttpContent(frame.content()));
-        } else {
-            // a pong, or the end of the upgrade request
+        switch (message) {
+case CloseWebSocketFrame close -> var unused = ctx.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
+case PingWebSocketFrame ping -> var unused = ctx.writeAndFlush(new PongWebSocketFrame(ping.content()));
+case WebSocketFrame frame when !(message instanceof PongWebSocketFrame) -> ctx.fireChannelRead(new DefaultHttpContent(frame.content()));
+default -> {
+// a pong, or the end of the upgrade request
             ReferenceCountUtil.release(message);
-        }
+}
+}
     }
 
     @Override
