@@ -117,23 +117,24 @@ class MutationTest {
 
     private static Response mutate(Response response, Random random) {
         long revision = Math.max(1, response.revision() + random.nextInt(3) - 1);
-        if (response instanceof Response.Ranged ranged) {
-            var kvs = new ArrayList<>(ranged.kvs());
-            if (!kvs.isEmpty() && random.nextBoolean()) {
-                int index = random.nextInt(kvs.size());
-                kvs.set(index, mutate(kvs.get(index), random));
-                return new Response.Ranged(ranged.revision(), kvs, ranged.count());
+        return switch (response) {
+            case Response.Ranged ranged -> {
+                var kvs = new ArrayList<>(ranged.kvs());
+                if (!kvs.isEmpty() && random.nextBoolean()) {
+                    int index = random.nextInt(kvs.size());
+                    kvs.set(index, mutate(kvs.get(index), random));
+                    yield new Response.Ranged(ranged.revision(), kvs, ranged.count());
+                }
+                yield new Response.Ranged(revision, kvs, ranged.count());
             }
-            return new Response.Ranged(revision, kvs, ranged.count());
-        } else if (response instanceof Response.Written written) {
-            KeyValue prev = written.prevKv();
-            return new Response.Written(revision, prev == null ? null : mutate(prev, random));
-        } else if (response instanceof Response.Deleted deleted) {
-            return new Response.Deleted(revision, deleted.deleted(), deleted.prevKvs());
-        } else if (response instanceof Response.TxnDone txn) {
-            return new Response.TxnDone(revision, txn.succeeded(), txn.responses());
-        }
-        return response;
+            case Response.Written written -> {
+                KeyValue prev = written.prevKv();
+                yield new Response.Written(revision, prev == null ? null : mutate(prev, random));
+            }
+            case Response.Deleted deleted -> new Response.Deleted(revision, deleted.deleted(), deleted.prevKvs());
+            case Response.TxnDone txn -> new Response.TxnDone(revision, txn.succeeded(), txn.responses());
+            default -> response;
+        };
     }
 
     private static KeyValue mutate(KeyValue kv, Random random) {

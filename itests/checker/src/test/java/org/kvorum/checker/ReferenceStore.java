@@ -117,38 +117,42 @@ final class ReferenceStore {
     private Response write(Request request, NavigableMap<Bytes, KeyValue> after, List<WatchEvent> changes) {
         long next = states.size();
         TreeMap<Bytes, KeyValue> begin = states.get(states.size() - 1);
-        if (request instanceof Request.Put put) {
-            KeyValue old = after.get(put.key());
-            var kv = new KeyValue(
-                    put.key(),
-                    put.value(),
-                    old == null ? next : old.createRevision(),
-                    next,
-                    old == null ? 1 : old.version() + 1,
-                    put.lease());
-            after.put(put.key(), kv);
-            changes.add(new WatchEvent(false, kv, begin.get(put.key())));
-            return new Response.Written(next, put.prevKv() ? old : null);
-        } else if (request instanceof Request.Delete delete) {
-            List<KeyValue> gone = after.values().stream()
-                    .filter(kv -> delete.range().contains(kv.key()))
-                    .toList();
-            for (KeyValue kv : gone) {
-                after.remove(kv.key());
-                changes.add(new WatchEvent(true, KeyValue.tombstone(kv.key(), next), begin.get(kv.key())));
+        return switch (request) {
+            case Request.Put put -> {
+                KeyValue old = after.get(put.key());
+                var kv = new KeyValue(
+                        put.key(),
+                        put.value(),
+                        old == null ? next : old.createRevision(),
+                        next,
+                        old == null ? 1 : old.version() + 1,
+                        put.lease());
+                after.put(put.key(), kv);
+                changes.add(new WatchEvent(false, kv, begin.get(put.key())));
+                yield new Response.Written(next, put.prevKv() ? old : null);
             }
-            return new Response.Deleted(header(changes), gone.size(), delete.prevKv() ? gone : List.of());
-        } else if (request instanceof Request.Range range) {
-            return select(range, range.revision() > 0 ? states.get((int) range.revision()) : after, header(changes));
-        } else if (request instanceof Request.Txn txn) {
-            boolean holds = txn.compares().stream().allMatch(compare -> holds(compare, begin));
-            var responses = new ArrayList<Response>();
-            for (Request part : holds ? txn.success() : txn.failure()) {
-                responses.add(write(part, after, changes));
+            case Request.Delete delete -> {
+                List<KeyValue> gone = after.values().stream()
+                        .filter(kv -> delete.range().contains(kv.key()))
+                        .toList();
+                for (KeyValue kv : gone) {
+                    after.remove(kv.key());
+                    changes.add(new WatchEvent(true, KeyValue.tombstone(kv.key(), next), begin.get(kv.key())));
+                }
+                yield new Response.Deleted(header(changes), gone.size(), delete.prevKv() ? gone : List.of());
             }
-            return new Response.TxnDone(header(changes), holds, responses);
-        }
-        throw new AssertionError(request);
+            case Request.Range range ->
+                select(range, range.revision() > 0 ? states.get((int) range.revision()) : after, header(changes));
+            case Request.Txn txn -> {
+                boolean holds = txn.compares().stream().allMatch(compare -> holds(compare, begin));
+                var responses = new ArrayList<Response>();
+                for (Request part : holds ? txn.success() : txn.failure()) {
+                    responses.add(write(part, after, changes));
+                }
+                yield new Response.TxnDone(header(changes), holds, responses);
+            }
+            default -> throw new AssertionError(request);
+        };
     }
 
     private long header(List<WatchEvent> changes) {

@@ -156,36 +156,32 @@ public final class HistoryText {
     }
 
     private static Expression request(Request r) {
-        if (r instanceof Request.Range range) {
-            return Expression.of(
-                    "range",
-                    range(range.range()),
-                    "at",
-                    range.revision(),
-                    "serializable",
-                    range.serializable(),
-                    "limit",
-                    range.limit());
-        } else if (r instanceof Request.Put put) {
-            return Expression.of("put", put.key(), put.value(), "lease", put.lease(), "prev", put.prevKv());
-        } else if (r instanceof Request.Delete delete) {
-            return Expression.of("delete", range(delete.range()), "prev", delete.prevKv());
-        } else if (r instanceof Request.Txn txn) {
-            return Expression.of(
-                    "txn",
-                    sequence(txn.compares(), HistoryText::compare),
-                    sequence(txn.success(), HistoryText::request),
-                    sequence(txn.failure(), HistoryText::request));
-        } else if (r instanceof Request.Compact compact) {
-            return Expression.of("compact", compact.revision());
-        } else if (r instanceof Request.Grant grant) {
-            return Expression.of("grant", grant.lease(), "ttl", grant.ttlSeconds());
-        } else if (r instanceof Request.Revoke revoke) {
-            return Expression.of("revoke", revoke.lease());
-        } else if (r instanceof Request.KeepAlive keepAlive) {
-            return Expression.of("keepalive", keepAlive.lease());
-        }
-        throw new AssertionError(r);
+        return switch (r) {
+            case Request.Range range ->
+                Expression.of(
+                        "range",
+                        range(range.range()),
+                        "at",
+                        range.revision(),
+                        "serializable",
+                        range.serializable(),
+                        "limit",
+                        range.limit());
+            case Request.Put put ->
+                Expression.of("put", put.key(), put.value(), "lease", put.lease(), "prev", put.prevKv());
+            case Request.Delete delete -> Expression.of("delete", range(delete.range()), "prev", delete.prevKv());
+            case Request.Txn txn ->
+                Expression.of(
+                        "txn",
+                        sequence(txn.compares(), HistoryText::compare),
+                        sequence(txn.success(), HistoryText::request),
+                        sequence(txn.failure(), HistoryText::request));
+            case Request.Compact compact -> Expression.of("compact", compact.revision());
+            case Request.Grant grant -> Expression.of("grant", grant.lease(), "ttl", grant.ttlSeconds());
+            case Request.Revoke revoke -> Expression.of("revoke", revoke.lease());
+            case Request.KeepAlive keepAlive -> Expression.of("keepalive", keepAlive.lease());
+            default -> throw new AssertionError(r);
+        };
     }
 
     private static Request readRequest(Expression e) {
@@ -217,21 +213,20 @@ public final class HistoryText {
     }
 
     private static Expression response(Response r) {
-        if (r instanceof Response.Ranged ranged) {
-            return Expression.of("ranged", ranged.revision(), kvs(ranged.kvs()), "count", ranged.count());
-        } else if (r instanceof Response.Written written) {
-            return Expression.of("written", written.revision(), optional(written.prevKv()));
-        } else if (r instanceof Response.Deleted deleted) {
-            return Expression.of("deleted", deleted.revision(), deleted.deleted(), kvs(deleted.prevKvs()));
-        } else if (r instanceof Response.TxnDone txn) {
-            return Expression.of(
-                    "txndone", txn.revision(), txn.succeeded(), sequence(txn.responses(), HistoryText::response));
-        } else if (r instanceof Response.Granted granted) {
-            return Expression.of("granted", granted.revision(), granted.lease(), "ttl", granted.ttlSeconds());
-        } else if (r instanceof Response.Renewed renewed) {
-            return Expression.of("renewed", renewed.revision(), "ttl", renewed.ttlSeconds());
-        }
-        return Expression.of(r.getClass().getSimpleName().toLowerCase(Locale.ROOT), r.revision());
+        return switch (r) {
+            case Response.Ranged ranged ->
+                Expression.of("ranged", ranged.revision(), kvs(ranged.kvs()), "count", ranged.count());
+            case Response.Written written -> Expression.of("written", written.revision(), optional(written.prevKv()));
+            case Response.Deleted deleted ->
+                Expression.of("deleted", deleted.revision(), deleted.deleted(), kvs(deleted.prevKvs()));
+            case Response.TxnDone txn ->
+                Expression.of(
+                        "txndone", txn.revision(), txn.succeeded(), sequence(txn.responses(), HistoryText::response));
+            case Response.Granted granted ->
+                Expression.of("granted", granted.revision(), granted.lease(), "ttl", granted.ttlSeconds());
+            case Response.Renewed renewed -> Expression.of("renewed", renewed.revision(), "ttl", renewed.ttlSeconds());
+            default -> Expression.of(r.getClass().getSimpleName().toLowerCase(Locale.ROOT), r.revision());
+        };
     }
 
     private static Response readResponse(Expression e) {
