@@ -55,16 +55,14 @@ final class JavaClient implements AutoCloseable {
     /** Makes a request for keys; returns nothing for the other kinds. */
     Optional<Outcome> send(Request request) {
         var keys = client.keyValue();
-        CompletableFuture<? extends OpResult> reply;
-        if (request instanceof Request.Range) {
-            reply = keys.get((Get) op(request));
-        } else if (request instanceof Request.Put) {
-            reply = keys.put((Put) op(request));
-        } else if (request instanceof Request.Delete) {
-            reply = keys.delete((Delete) op(request));
-        } else if (request instanceof Request.Txn) {
-            reply = keys.txn((Txn) op(request));
-        } else {
+        CompletableFuture<? extends OpResult> reply = switch (request) {
+            case Request.Range _ -> keys.get((Get) op(request));
+            case Request.Put _ -> keys.put((Put) op(request));
+            case Request.Delete _ -> keys.delete((Delete) op(request));
+            case Request.Txn _ -> keys.txn((Txn) op(request));
+            default -> null;
+        };
+        if (reply == null) {
             return Optional.empty();
         }
         try {

@@ -249,36 +249,33 @@ final class LoadClient implements Runnable {
     }
 
     private Response send(Request request) throws TimeoutException {
-        if (request instanceof Request.Range range) {
-            return Wire.response(kv().range(Wire.message(range)));
-        } else if (request instanceof Request.Put put) {
-            return Wire.response(kv().put(Wire.message(put)));
-        } else if (request instanceof Request.Delete delete) {
-            return Wire.response(kv().deleteRange(Wire.message(delete)));
-        } else if (request instanceof Request.Txn txn) {
-            return Wire.response(kv().txn(Wire.message(txn)));
-        } else if (request instanceof Request.Compact compact) {
-            return new Response.Compacted(kv().compact(CompactionRequest.newBuilder()
-                            .setRevision(compact.revision())
-                            .build())
-                    .getHeader()
-                    .getRevision());
-        } else if (request instanceof Request.Grant grant) {
-            var granted = lease().leaseGrant(LeaseGrantRequest.newBuilder()
-                    .setID(grant.lease())
-                    .setTTL(grant.ttlSeconds())
-                    .build());
-            return new Response.Granted(granted.getHeader().getRevision(), granted.getID(), granted.getTTL());
-        } else if (request instanceof Request.Revoke revoke) {
-            return new Response.Revoked(lease().leaseRevoke(LeaseRevokeRequest.newBuilder()
-                            .setID(revoke.lease())
-                            .build())
-                    .getHeader()
-                    .getRevision());
-        } else if (request instanceof Request.KeepAlive keepAlive) {
-            return keepAlive(keepAlive.lease());
-        }
-        throw new IllegalArgumentException(request.toString());
+        return switch (request) {
+            case Request.Range range -> Wire.response(kv().range(Wire.message(range)));
+            case Request.Put put -> Wire.response(kv().put(Wire.message(put)));
+            case Request.Delete delete -> Wire.response(kv().deleteRange(Wire.message(delete)));
+            case Request.Txn txn -> Wire.response(kv().txn(Wire.message(txn)));
+            case Request.Compact compact ->
+                new Response.Compacted(kv().compact(CompactionRequest.newBuilder()
+                                .setRevision(compact.revision())
+                                .build())
+                        .getHeader()
+                        .getRevision());
+            case Request.Grant grant -> {
+                var granted = lease().leaseGrant(LeaseGrantRequest.newBuilder()
+                        .setID(grant.lease())
+                        .setTTL(grant.ttlSeconds())
+                        .build());
+                yield new Response.Granted(granted.getHeader().getRevision(), granted.getID(), granted.getTTL());
+            }
+            case Request.Revoke revoke ->
+                new Response.Revoked(lease().leaseRevoke(LeaseRevokeRequest.newBuilder()
+                                .setID(revoke.lease())
+                                .build())
+                        .getHeader()
+                        .getRevision());
+            case Request.KeepAlive keepAlive -> keepAlive(keepAlive.lease());
+            default -> throw new IllegalArgumentException(request.toString());
+        };
     }
 
     private Response keepAlive(long lease) throws TimeoutException {

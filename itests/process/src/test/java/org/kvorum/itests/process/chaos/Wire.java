@@ -94,14 +94,11 @@ final class Wire {
 
     private static RequestOp operation(Request request) {
         var message = RequestOp.newBuilder();
-        if (request instanceof Request.Range range) {
-            message.setRequestRange(message(range));
-        } else if (request instanceof Request.Put put) {
-            message.setRequestPut(message(put));
-        } else if (request instanceof Request.Delete delete) {
-            message.setRequestDeleteRange(message(delete));
-        } else {
-            throw new IllegalArgumentException("not part of a transaction here: " + request);
+        switch (request) {
+            case Request.Range range -> message.setRequestRange(message(range));
+            case Request.Put put -> message.setRequestPut(message(put));
+            case Request.Delete delete -> message.setRequestDeleteRange(message(delete));
+            default -> throw new IllegalArgumentException("not part of a transaction here: " + request);
         }
         return message.build();
     }
