@@ -70,7 +70,7 @@ public final class DurabilityChecker {
                     end.revision(),
                     "does not follow from the history: " + not.violation().message()));
         }
-        return violations;
+        return List.copyOf(violations);
     }
 
     private static Operation read(History history, FinalState end) {

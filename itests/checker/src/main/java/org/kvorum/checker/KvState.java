@@ -225,7 +225,7 @@ final class KvState {
         }
         SortedMap<Bytes, KeyValue> part =
                 range.isOpen() ? live.tailMap(range.key()) : live.subMap(range.key(), range.end());
-        return new ArrayList<>(part.values());
+        return List.copyOf(part.values());
     }
 
     private void delete(Bytes key, long at, List<WatchEvent> events) {

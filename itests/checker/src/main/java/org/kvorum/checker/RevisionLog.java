@@ -100,7 +100,7 @@ public final class RevisionLog {
                 kvs.add(kv);
             }
         }
-        return kvs;
+        return List.copyOf(kvs);
     }
 
     private static @Nullable KeyValue at(long revision, NavigableMap<Long, KeyValue> versions) {

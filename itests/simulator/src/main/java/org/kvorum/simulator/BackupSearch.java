@@ -34,7 +34,7 @@ final class BackupSearch implements Search {
                 before.stream().filter(action -> action.startsWith("target ")).count() % 2 == 0;
         next.addAll(mounted ? List.of("target missing", "target bare", "target denied") : List.of("target mounted"));
         next.remove(before.size() == 1 ? "disk snapshot" : before.get(before.size() - 1));
-        return next;
+        return List.copyOf(next);
     }
 
     @Override

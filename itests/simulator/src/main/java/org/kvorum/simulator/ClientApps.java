@@ -274,7 +274,7 @@ final class ClientApps {
                             .map(app -> app.name)
                             .toList());
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     private List<String> leftovers() {

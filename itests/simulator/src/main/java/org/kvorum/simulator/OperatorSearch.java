@@ -125,7 +125,7 @@ public final class OperatorSearch implements Search {
             } else if (recovery.get().matches("(?!.*all-listed).*new-token.*") && !before.contains("grow all")) {
                 actions.add("grow all");
             }
-            return actions;
+            return List.copyOf(actions);
         }
         if (before.stream().allMatch(action -> action.matches(HARMLESS))) {
             actions.addAll(RECOVERIES);
@@ -157,7 +157,7 @@ public final class OperatorSearch implements Search {
                 actions.add(verb + " all");
             }
         }
-        return actions;
+        return List.copyOf(actions);
     }
 
     private static boolean hasEffect(String verb, String member, List<String> before) {

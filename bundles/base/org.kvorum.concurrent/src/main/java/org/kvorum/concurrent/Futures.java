@@ -49,4 +49,10 @@ public final class Futures {
         }
         return cause;
     }
+
+    /** Returns a function that discards a result, for a future of {@code Void}. */
+    @SuppressWarnings("NullAway") // null is the only value of Void
+    public static <T> Function<T, Void> toVoid() {
+        return _ -> null;
+    }
 }

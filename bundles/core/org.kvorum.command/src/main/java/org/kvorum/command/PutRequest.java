@@ -64,7 +64,7 @@ public record PutRequest(Bytes key, Bytes value, long lease, boolean prevKv, boo
         if (prevKv) {
             all.add(KeyAccess.read(put.keys()));
         }
-        return all;
+        return List.copyOf(all);
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.kvorum.raft;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Consecutive entries in a ring buffer, with fast access by index. Both ends can be truncated. */
@@ -33,7 +34,7 @@ final class EntryDeque {
         assert firstIndex <= index && index < endIndex() : index + " in [" + firstIndex + ", " + endIndex() + ")";
         var entry = ring[slot(index)];
         assert entry != null && entry.index() == index : entry;
-        return entry;
+        return Objects.requireNonNull(entry);
     }
 
     void add(Entry entry) {

@@ -24,6 +24,7 @@ import org.slf4j.helpers.MessageFormatter;
  */
 record LoggerHandler(String name, Logger target, boolean printf, boolean errorsOnly) implements InvocationHandler {
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Exception {
         var called = method.getName();
         if (method.getDeclaringClass() == Object.class) {

@@ -85,6 +85,7 @@ final class ClientEndpointsTest {
                 .join();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private BundleContext framework() {
         return OneService.fake(BundleContext.class, (name, arguments) -> {
             if (name.equals("getService") && arguments[0] == member) {

@@ -66,6 +66,7 @@ final class OneService {
         Object to(String method, Object[] arguments) throws Exception;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     static <T> T fake(Class<T> type, Answers answers) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {

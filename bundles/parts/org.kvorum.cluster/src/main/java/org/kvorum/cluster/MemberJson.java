@@ -96,6 +96,6 @@ record MemberJson(
             values.add(in.nextString());
         }
         in.endArray();
-        return values;
+        return List.copyOf(values);
     }
 }

@@ -265,6 +265,7 @@ final class KeyHistory extends KeyEntry {
                 && change.create() == (start == size ? change.mod() : mod(chunk, start));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private long[] replace(int number, long[] chunk) {
         var all = number == chunks.length ? Arrays.copyOf(chunks, number * 2) : chunks;
         // fill new arrays before readers can see them

@@ -219,6 +219,7 @@ final class BenchBackend implements Backend {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean durable() {
         return hints != Hints.NONE;
     }

@@ -85,9 +85,9 @@ final class Model {
         rows.removeIf(kv -> r.minCreateRevision() != 0 && kv.createRevision() < r.minCreateRevision());
         var order = List.<Comparator<KeyValue>>of(
                         Comparator.comparing(KeyValue::key),
-                        Comparator.comparing(KeyValue::version),
-                        Comparator.comparing(KeyValue::createRevision),
-                        Comparator.comparing(KeyValue::modRevision),
+                        Comparator.comparingLong(KeyValue::version),
+                        Comparator.comparingLong(KeyValue::createRevision),
+                        Comparator.comparingLong(KeyValue::modRevision),
                         Comparator.comparing(KeyValue::value))
                 .get(r.sortTarget());
         rows.sort(r.sortOrder() == 2 ? order.reversed() : order);

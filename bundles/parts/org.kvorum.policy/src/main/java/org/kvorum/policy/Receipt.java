@@ -51,7 +51,7 @@ final class Receipt implements ClientCall.Receipt {
         }
         var all = new ArrayList<>(accounts);
         all.add(added);
-        return all;
+        return List.copyOf(all);
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.kvorum.policy;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -237,7 +238,7 @@ final class UsageAccounts {
                         (one, other) -> new KeyUsage(one.keys() + other.keys(), one.bytes() + other.bytes()));
             }
         });
-        return growth;
+        return Collections.unmodifiableMap(growth);
     }
 
     /** A large read counts until its call ends, because the pairs are read while they are sent. */

@@ -111,7 +111,7 @@ final class EntryIndex {
         }
         var entries = new ArrayList<Entry>();
         if (last < from) {
-            return entries;
+            return List.copyOf(entries);
         }
         try (var reader = new LogReader(disk, options.walDirectory(), List.of(run.segment))) {
             reader.resume(run.start, run.crc, end);
@@ -122,7 +122,7 @@ final class EntryIndex {
                 }
             }
         }
-        return entries;
+        return List.copyOf(entries);
     }
 
     private static Entry next(LogReader reader, long index) throws IOException {

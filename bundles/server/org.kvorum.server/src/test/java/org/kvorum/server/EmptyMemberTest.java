@@ -33,7 +33,7 @@ final class EmptyMemberTest {
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    private enum Response {
+    enum Response {
         KNOWS_IT(CheckResult.Kind.YES),
         NEW_CLUSTER(CheckResult.Kind.NO),
         NOT_STARTED(CheckResult.Kind.NO),

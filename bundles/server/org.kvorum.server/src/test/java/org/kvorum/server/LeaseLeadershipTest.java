@@ -36,6 +36,7 @@ final class LeaseLeadershipTest {
     private volatile boolean slow;
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void aLeaderThatLosesItsTermDuringThePromotionOfTheLessorDemotesTheLessor() throws Exception {
         try (var cluster = new LocalCluster(directory).with(this::withSlowPromotion)) {
             cluster.found("a", "b", "c");

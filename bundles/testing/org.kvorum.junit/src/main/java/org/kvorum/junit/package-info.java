@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * JUnit 5 support: {@link org.kvorum.junit.KvorumExtension} and {@link org.kvorum.junit.KvorumTest} run a member or a
- * cluster in the JVM of the test. With {@link org.kvorum.junit.KvorumCluster}, a test can stop, kill and restart
+ * JUnit Jupiter support: {@link org.kvorum.junit.KvorumExtension} and {@link org.kvorum.junit.KvorumTest} run a member
+ * or a cluster in the JVM of the test. With {@link org.kvorum.junit.KvorumCluster}, a test can stop, kill and restart
  * members. Use these types from the test thread only.
  */
 @Export

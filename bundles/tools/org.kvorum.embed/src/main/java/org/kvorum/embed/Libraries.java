@@ -141,6 +141,7 @@ final class Libraries {
         }
 
         /** Opens a file with the protocol handler of a class. A missing file is empty. */
+        @SuppressWarnings("deprecation") // no other method keeps the handler of a URL
         private static InputStream open(URL found, String url) throws IOException {
             try {
                 return new URL(found, url).openStream();

@@ -62,7 +62,7 @@ final class ShellSession implements ShellConnection {
 
     private CommandSession create() {
         return processor.createSession(in, out, new PrintStream(errors, true, StandardCharsets.UTF_8) {
-            /** Gogo prints the failure of a command in the middle of a pipe. */
+            // Gogo prints the failure of a command in the middle of a pipe.
             @Override
             public void write(byte[] bytes, int offset, int length) {
                 if (interrupted) {

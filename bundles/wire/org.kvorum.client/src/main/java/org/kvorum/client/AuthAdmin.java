@@ -12,6 +12,7 @@ import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.spi.UnaryInvoker;
+import org.kvorum.concurrent.Futures;
 
 /**
  * The users and roles of a cluster ({@code etcdserverpb.Auth}). While authentication is enabled, the calls require the
@@ -46,12 +47,12 @@ public final class AuthAdmin {
 
     /** Enables authentication. The user {@code root} must exist, and have the role {@code root}. */
     public CompletableFuture<Void> enable() {
-        return calls.request(ApiMethod.AUTH_ENABLE, strings(), response -> null);
+        return calls.request(ApiMethod.AUTH_ENABLE, strings(), Futures.toVoid());
     }
 
     /** Disables authentication. */
     public CompletableFuture<Void> disable() {
-        return calls.request(ApiMethod.AUTH_DISABLE, strings(), response -> null);
+        return calls.request(ApiMethod.AUTH_DISABLE, strings(), Futures.toVoid());
     }
 
     /** Completes with whether authentication is enabled. */
@@ -66,23 +67,23 @@ public final class AuthAdmin {
 
     /** Adds a user with a password. */
     public CompletableFuture<Void> addUser(String user, String password) {
-        return calls.request(ApiMethod.USER_ADD, strings(user, password), response -> null);
+        return calls.request(ApiMethod.USER_ADD, strings(user, password), Futures.toVoid());
     }
 
     /** Adds a user without a password, who authenticates with a client certificate. */
     public CompletableFuture<Void> addUser(String user) {
         return calls.request(
-                ApiMethod.USER_ADD, strings(user).message(3, options -> options.bool(1, true)), response -> null);
+                ApiMethod.USER_ADD, strings(user).message(3, options -> options.bool(1, true)), Futures.toVoid());
     }
 
     /** Changes the password of a user. */
     public CompletableFuture<Void> changePassword(String user, String password) {
-        return calls.request(ApiMethod.USER_CHANGE_PASSWORD, strings(user, password), response -> null);
+        return calls.request(ApiMethod.USER_CHANGE_PASSWORD, strings(user, password), Futures.toVoid());
     }
 
     /** Deletes a user. */
     public CompletableFuture<Void> deleteUser(String user) {
-        return calls.request(ApiMethod.USER_DELETE, strings(user), response -> null);
+        return calls.request(ApiMethod.USER_DELETE, strings(user), Futures.toVoid());
     }
 
     /** Completes with the roles of a user. */
@@ -92,12 +93,12 @@ public final class AuthAdmin {
 
     /** Grants a role to a user. */
     public CompletableFuture<Void> grantRole(String user, String role) {
-        return calls.request(ApiMethod.USER_GRANT_ROLE, strings(user, role), response -> null);
+        return calls.request(ApiMethod.USER_GRANT_ROLE, strings(user, role), Futures.toVoid());
     }
 
     /** Revokes a role from a user. */
     public CompletableFuture<Void> revokeRole(String user, String role) {
-        return calls.request(ApiMethod.USER_REVOKE_ROLE, strings(user, role), response -> null);
+        return calls.request(ApiMethod.USER_REVOKE_ROLE, strings(user, role), Futures.toVoid());
     }
 
     /** Completes with the names of all roles. */
@@ -107,12 +108,12 @@ public final class AuthAdmin {
 
     /** Adds a role without permissions. */
     public CompletableFuture<Void> addRole(String role) {
-        return calls.request(ApiMethod.ROLE_ADD, strings(role), response -> null);
+        return calls.request(ApiMethod.ROLE_ADD, strings(role), Futures.toVoid());
     }
 
     /** Deletes a role, and revokes it from all users. */
     public CompletableFuture<Void> deleteRole(String role) {
-        return calls.request(ApiMethod.ROLE_DELETE, strings(role), response -> null);
+        return calls.request(ApiMethod.ROLE_DELETE, strings(role), Futures.toVoid());
     }
 
     /** Completes with the permissions of a role. */
@@ -128,7 +129,7 @@ public final class AuthAdmin {
     /** Grants a permission to a role. It replaces one for the same keys. */
     public CompletableFuture<Void> grantPermission(String role, Permission permission) {
         return calls.request(
-                ApiMethod.ROLE_GRANT_PERMISSION, strings(role).bytesPresent(2, encode(permission)), response -> null);
+                ApiMethod.ROLE_GRANT_PERMISSION, strings(role).bytesPresent(2, encode(permission)), Futures.toVoid());
     }
 
     /** Revokes the permission for exactly these keys from a role. */
@@ -136,7 +137,7 @@ public final class AuthAdmin {
         return calls.request(
                 ApiMethod.ROLE_REVOKE_PERMISSION,
                 strings(role).bytes(2, keys.key()).bytes(3, keys.rangeEnd()),
-                response -> null);
+                Futures.toVoid());
     }
 
     /** Returns a request whose first fields are these strings. */

@@ -9,6 +9,7 @@ import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.spi.UnaryInvoker;
+import org.kvorum.concurrent.Futures;
 
 /**
  * The membership of a cluster ({@code etcdserverpb.Cluster}). Changes require the role {@code root}. Thread-safe;
@@ -66,19 +67,19 @@ public final class ClusterAdmin {
 
     /** Makes a learner a voting member. Fails with {@code LEARNER_NOT_READY} until it has caught up. */
     public CompletableFuture<Void> promote(long id) {
-        return calls.request(ApiMethod.MEMBER_PROMOTE, new WireWriter(16).varint(1, id), response -> null);
+        return calls.request(ApiMethod.MEMBER_PROMOTE, new WireWriter(16).varint(1, id), Futures.toVoid());
     }
 
     /** Replaces the peer URLs of a member. */
     public CompletableFuture<Void> update(long id, List<String> peerUrls) {
         var request = new WireWriter(64).varint(1, id);
         peerUrls.forEach(url -> request.string(2, url));
-        return calls.request(ApiMethod.MEMBER_UPDATE, request, response -> null);
+        return calls.request(ApiMethod.MEMBER_UPDATE, request, Futures.toVoid());
     }
 
     /** Removes a member. */
     public CompletableFuture<Void> remove(long id) {
-        return calls.request(ApiMethod.MEMBER_REMOVE, new WireWriter(16).varint(1, id), response -> null);
+        return calls.request(ApiMethod.MEMBER_REMOVE, new WireWriter(16).varint(1, id), Futures.toVoid());
     }
 
     private static Member member(Bytes message) {

@@ -71,6 +71,7 @@ final class ConfiguredClients implements ServiceTrackerCustomizer<Object, Servic
         registration.unregister();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {
         return switch (method.getName()) {
             case "updated", "deleted" -> {

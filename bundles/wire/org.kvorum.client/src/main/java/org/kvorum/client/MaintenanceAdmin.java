@@ -27,6 +27,7 @@ import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.UnaryInvoker;
+import org.kvorum.concurrent.Futures;
 
 /**
  * The maintenance of a cluster and its members ({@code etcdserverpb.Maintenance}). A call with an endpoint opens a
@@ -117,7 +118,7 @@ public final class MaintenanceAdmin {
                 .varint(1, 2)
                 .varint(2, alarm.memberId())
                 .varint(3, alarm.kind() == Alarm.Kind.NOSPACE ? 1 : 2);
-        return calls.request(ApiMethod.ALARM, request, response -> null);
+        return calls.request(ApiMethod.ALARM, request, Futures.toVoid());
     }
 
     /** Completes with the status of a member. It needs no leader. */
@@ -156,7 +157,7 @@ public final class MaintenanceAdmin {
 
     /** Returns the free space in a member's database to the file system. It has no timeout. */
     public CompletableFuture<Void> defragment(String endpoint) {
-        return call(endpoint, ApiMethod.DEFRAGMENT, new WireWriter(0), Duration.ZERO, response -> null);
+        return call(endpoint, ApiMethod.DEFRAGMENT, new WireWriter(0), Duration.ZERO, Futures.toVoid());
     }
 
     /**
@@ -168,7 +169,7 @@ public final class MaintenanceAdmin {
                 ApiMethod.MOVE_LEADER,
                 new WireWriter(16).varint(1, memberId),
                 calls.options().timeout(),
-                response -> null);
+                Futures.toVoid());
     }
 
     /**
@@ -180,7 +181,7 @@ public final class MaintenanceAdmin {
         return at(
                 endpoint,
                 member -> member.connect().thenCompose(token -> new Download(out).start(member)),
-                done -> null);
+                Futures.toVoid());
     }
 
     private <T> CompletableFuture<T> call(

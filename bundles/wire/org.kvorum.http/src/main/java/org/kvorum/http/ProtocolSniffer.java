@@ -57,6 +57,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event == WebDispatcher.STOP) {
             var unused = ctx.close();

@@ -85,7 +85,7 @@ record BundleJar(ModuleReference module) {
             return Arrays.stream(text.split("\\R", -1))
                     .map(String::strip)
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                    .collect(Collectors.toCollection(TreeSet::new));
+                    .collect(Collectors.toUnmodifiableSet());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -229,7 +229,6 @@ class HostileEnvironmentTest {
         put("small");
     }
 
-    /** Sends a request for all large keys to the JSON gateway. */
     /** On a busy machine, a read waits so long for the other large ones that it is refused. Then it is repeated. */
     private static CompletableFuture<Long> countAll(KV kv, ByteSequence prefix) {
         return kv.get(prefix, GetOption.builder().isPrefix(true).build())

@@ -32,7 +32,7 @@ public final class Steps extends ClassLoader {
     }
 
     private static int slot() {
-        return ((int) Thread.currentThread().getId() * 8) & (COUNTS.length - 1);
+        return ((int) Thread.currentThread().threadId() * 8) & (COUNTS.length - 1);
     }
 
     /** Returns the steps of all threads so far, if they have allocated so many bytes. */

@@ -31,7 +31,7 @@ public interface StoredPairs extends List<Bytes> {
         if (result instanceof WriteResult.Txn txn) {
             txn.responses().forEach(response -> found.addAll(in(response)));
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** Returns the length of the pair at the index without reading it. */

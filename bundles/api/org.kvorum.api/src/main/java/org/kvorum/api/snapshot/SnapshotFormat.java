@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.storage.DatabaseView;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.bytes.Bytes;
@@ -19,9 +20,9 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface SnapshotFormat {
     /**
-     * Prepares a snapshot of a view. Uses {@link StoreView#export} if the view offers it. Otherwise reads all records
-     * once to compute the size, and {@link SnapshotContent#read} reads them again. Needs memory only for a few pages,
-     * the largest record, and the writes that are not committed yet.
+     * Prepares a snapshot of a view. Uses {@link DatabaseView#export} if the view offers it. Otherwise reads all
+     * records once to compute the size, and {@link SnapshotContent#read} reads them again. Needs memory only for a few
+     * pages, the largest record, and the writes that are not committed yet.
      *
      * @param view the records to write; the caller must keep it open until the snapshot is closed, and close it
      * @param buckets the buckets to write, in any order; one without records is written as an empty bucket

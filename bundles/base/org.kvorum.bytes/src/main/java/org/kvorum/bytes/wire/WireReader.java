@@ -233,6 +233,7 @@ public final class WireReader {
      *
      * @param earlier the result for the last occurrence of the field; {@code null} or empty for the first one
      */
+    @SuppressWarnings("ReferenceEquality")
     public Bytes merged(@Nullable Bytes earlier) {
         var part = bytes();
         if (earlier == null || earlier.isEmpty()) {

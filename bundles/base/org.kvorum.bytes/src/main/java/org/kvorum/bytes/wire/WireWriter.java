@@ -73,6 +73,7 @@ public final class WireWriter {
     }
 
     /** Writes an embedded message, also when it turns out empty; {@code body} writes its fields to this same writer. */
+    @SuppressWarnings("ReferenceEquality")
     public WireWriter message(int field, Consumer<WireWriter> body) {
         rawVarint(((long) field << 3) | 2);
         int start = length;
@@ -104,6 +105,7 @@ public final class WireWriter {
     }
 
     /** Appends bytes as they are, with no tag and no length. */
+    @SuppressWarnings("ReferenceEquality")
     public WireWriter raw(Bytes value) {
         if (array != COUNTING) {
             ensure(value.length());
@@ -114,6 +116,7 @@ public final class WireWriter {
     }
 
     /** Appends a bare varint, with no tag. */
+    @SuppressWarnings("ReferenceEquality")
     public WireWriter rawVarint(long value) {
         if (array == COUNTING) {
             length += varintSize(value);

@@ -229,7 +229,7 @@ final class GatewayStream extends GatewayCall
             throw new UncheckedIOException("a response is not a valid " + type.getName(), e);
         }
         out.flush();
-        return pieces;
+        return List.copyOf(pieces);
     }
 
     private void begin() {

@@ -662,6 +662,7 @@ final class DiagnosisTest {
     }
 
     @Test
+    @SuppressWarnings("DistinctVarargsChecker") // duplicates are the case under test
     void reportsAServerWithSeveralEndpointsOnce() {
         var facts = three().with(4, m -> m.listed = false).facts();
         var twice = Stream.concat(facts.observations().stream(), facts.observations().stream())

@@ -33,6 +33,7 @@ record JwtKeys(JWSAlgorithm algorithm, List<Signer> signers, List<Verifier> veri
     record Verifier(String id, JWSVerifier verifier) {}
 
     /** Reads the keys from the contents of the files; an empty content means that there is no file. */
+    @SuppressWarnings("ReferenceEquality")
     static JwtKeys of(JWSAlgorithm algorithm, byte[] privateFile, byte[] publicFile) throws GeneralSecurityException {
         if (privateFile.length == 0 && (publicFile.length == 0 || JWSAlgorithm.Family.HMAC_SHA.contains(algorithm))) {
             throw new KeyException("auth: missing key data; set priv-key=FILE"

@@ -143,6 +143,7 @@ final class StreamInlet {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void lost(Channel lost) {
         if (channel == lost) {
             channel = null;

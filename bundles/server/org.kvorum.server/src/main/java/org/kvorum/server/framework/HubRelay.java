@@ -29,6 +29,7 @@ final class HubRelay implements WatchHubFactory {
     }
 
     /** Stops using the factory, if it is the current one. */
+    @SuppressWarnings("ReferenceEquality")
     synchronized void drop(WatchHubFactory gone) {
         if (factory == gone) {
             setTarget(null);

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.kvorum.text.Url;
@@ -50,7 +49,7 @@ final class ResolvedUrls {
 
     private static Set<InetAddress> addresses(String host) {
         try {
-            return new HashSet<>(List.of(InetAddress.getAllByName(host)));
+            return Set.copyOf(List.of(InetAddress.getAllByName(host)));
         } catch (UnknownHostException e) {
             return Set.of();
         }

@@ -271,7 +271,7 @@ public final class EngineStores {
             }
         }
         Collections.reverse(names);
-        return names;
+        return List.copyOf(names);
     }
 
     private void deleteAllBut(String kept) throws IOException {

@@ -32,6 +32,7 @@ final class FakeFramework {
     private final Map<ServiceListener, Filter> listeners = new ConcurrentHashMap<>();
     private final AtomicInteger ids = new AtomicInteger();
 
+    @SuppressWarnings("ReferenceEquality")
     BundleContext context() {
         return proxy(BundleContext.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "createFilter" -> FrameworkUtil.createFilter((String) arguments[0]);

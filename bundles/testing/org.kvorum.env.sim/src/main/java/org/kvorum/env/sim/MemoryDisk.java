@@ -191,6 +191,7 @@ public final class MemoryDisk implements Disk {
         linkDurably(new Link(directory, name(file), changed));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void linkDurably(Link link) {
         if (link.directory().children.get(link.name()) != link.node()) {
             change(List.of(link));

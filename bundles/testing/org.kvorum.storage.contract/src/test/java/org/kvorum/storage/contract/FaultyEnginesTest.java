@@ -23,6 +23,7 @@ final class FaultyEnginesTest {
 
     /** This also shows the limit of the contract, because the engine never calls fsync. */
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the test itself is run under other conditions
     void acceptsTheEngineWithoutAFault() throws Exception {
         new FileEngine().batchesSurviveAKillAtomically(directory);
     }
@@ -47,6 +48,7 @@ final class FaultyEnginesTest {
         rejects(new Failing(), "the disk is full");
     }
 
+    @SuppressWarnings("JUnitMethodInvoked") // the test itself is run under other conditions
     private void rejects(StorageEngineContract test, String message) {
         assertThatThrownBy(() -> test.batchesSurviveAKillAtomically(directory))
                 .isInstanceOf(AssertionError.class)
@@ -114,7 +116,7 @@ final class FaultyEnginesTest {
             return new FileStore(options) {
                 private int calls;
 
-                /** The second call follows the last batch that the contract waits for, and lasts until the kill. */
+                // The second call follows the last batch that the contract waits for, and lasts until the kill.
                 @Override
                 public boolean reclaim() {
                     truncate();

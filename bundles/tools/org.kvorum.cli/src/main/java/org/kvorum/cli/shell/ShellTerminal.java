@@ -64,7 +64,7 @@ public final class ShellTerminal implements Closeable {
 
     /** Returns the width; 0 if it is unknown. */
     public int columns() {
-        return terminal.getWidth();
+        return terminal.getColumns();
     }
 
     /** Lets the terminal ignore Ctrl-Z. */

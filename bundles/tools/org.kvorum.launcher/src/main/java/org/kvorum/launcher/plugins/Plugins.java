@@ -169,7 +169,7 @@ public final class Plugins {
                 refused.add(new Refusal(jar.getKey(), jar.getValue()));
             }
         }
-        return refused;
+        return List.copyOf(refused);
     }
 
     /**

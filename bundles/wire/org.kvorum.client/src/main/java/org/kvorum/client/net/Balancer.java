@@ -265,6 +265,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
      * a load balancer may choose another member, or the connection may be half-open.
      */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public synchronized void avoid(RpcChannel channel) {
         for (var failed : List.copyOf(subchannels)) {
             if (failed.connection != null && failed.connection == channel) {
@@ -418,6 +419,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         open.remove(connection);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private synchronized void lost(Subchannel subchannel, MemberConnector.Channel connection, String problem) {
         if (subchannel.connection == connection) {
             subchannel.connection = null;

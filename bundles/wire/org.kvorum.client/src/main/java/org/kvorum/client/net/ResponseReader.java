@@ -48,6 +48,7 @@ final class ResponseReader {
     }
 
     /** Takes the headers or, if they end the stream, the trailers. Returns normally if there is no error so far. */
+    @SuppressWarnings("ReferenceEquality")
     void headers(List<HeaderField> fields, boolean last) {
         var values = new HashMap<String, String>();
         fields.forEach(field -> values.put(field.name(), field.value()));
@@ -99,6 +100,7 @@ final class ResponseReader {
     }
 
     /** Takes the next {@code length} bytes of the input, and passes on each message that they complete. */
+    @SuppressWarnings("ReferenceEquality")
     void data(FrameInput in, int length) {
         if (!begun) {
             throw new RpcException(StatusCode.INTERNAL, "the server has sent data before its headers");

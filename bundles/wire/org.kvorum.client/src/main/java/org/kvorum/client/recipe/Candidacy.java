@@ -115,6 +115,7 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void lead(HeldLock lock) {
         if (closed.get() || !lock.isHeld()) {
             lock.close();

@@ -153,7 +153,7 @@ public final class Registration implements AutoCloseable {
                             over.complete(null);
                         }
 
-                        /** The key may have been deleted unseen. Writing it again leaves no gap. */
+                        // The key may have been deleted unseen. Writing it again leaves no gap.
                         @Override
                         public void compacted(long fromRevision, long nextRevision) {
                             var unusedPut = client.keyValue()
@@ -164,7 +164,7 @@ public final class Registration implements AutoCloseable {
                                     });
                         }
 
-                        /** Without the permission to read the key, the registration still follows its lease. */
+                        // Without the permission to read the key, the registration still follows its lease.
                         @Override
                         public void ended(KvorumException reason) {
                             if (reason.code() != ErrorCode.PERMISSION_DENIED) {

@@ -68,6 +68,7 @@ final class TokenCache {
     }
 
     /** Returns whether a token is neither rejected nor replaced. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isCurrent(CompletableFuture<String> token) {
         return credentials.user().isEmpty() || latest.get() == token;
     }

@@ -94,7 +94,7 @@ final class RemoteLeases extends AbstractLeases {
                 options,
                 Messages::revision,
                 revision -> revision > known ? revision : 0);
-        return Futures.map(call, revision -> null);
+        return Futures.map(call, Futures.toVoid());
     }
 
     @Override

@@ -52,6 +52,7 @@ final class LargeResponsesWaitTest {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // the test itself is run under other conditions
     void othersAreNotDelayedByLargeParts() throws Exception {
         partBytes = 4 << 20;
         othersAreNotDelayed();

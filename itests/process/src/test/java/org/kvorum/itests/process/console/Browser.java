@@ -153,6 +153,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Waits for an element, by a CSS selector, that contains a text. */
+    @SuppressWarnings("NullAway") // the wait repeats a function that returns null
     WebElement find(String selector, String text) {
         return new WebDriverWait(driver, TIMEOUT, POLL)
                 .ignoring(StaleElementReferenceException.class)

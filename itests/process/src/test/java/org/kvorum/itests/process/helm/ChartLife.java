@@ -200,7 +200,8 @@ final class ChartLife {
 
     private void evict(Release release) throws IOException, InterruptedException {
         var voters = release.voters();
-        var pod = Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
+        Map<String, String> pod =
+                Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
         node.await(
                 "the budget allows one eviction",
                 () -> assertThat(evict("kvorum-tls-0")).isEqualTo(201));
@@ -218,7 +219,8 @@ final class ChartLife {
     /** The first member is the one that has once bootstrapped the cluster alone. */
     private void deleteVolume(Release release) throws IOException, InterruptedException {
         var id = release.voters().get("kvorum-tls-0");
-        var pod = Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
+        Map<String, String> pod =
+                Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
         api.delete(CLAIMS + "data-kvorum-tls-0");
         api.delete(PODS + "kvorum-tls-0");
         release.writeUntilNew(pod);
