@@ -65,7 +65,7 @@ public final class MemberServiceTracker<T> extends ServiceTracker<T, T> {
             boolean inUse = services.lastIndexOf(service) == services.size() - 1;
             services.remove(service);
             if (inUse) {
-                changed.accept(services.isEmpty() ? null : services.get(services.size() - 1));
+                changed.accept(services.isEmpty() ? null : services.getLast());
             }
         }
         context.ungetService(reference);

@@ -15,7 +15,7 @@ public final class Futures {
     /** Returns {@code source.thenApply(function)}, except that cancelling the result also cancels the source. */
     public static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> function) {
         var result = source.thenApply(function);
-        var unused = result.whenComplete((value, failure) -> source.cancel(false));
+        var _ = result.whenComplete((value, failure) -> source.cancel(false));
         return result;
     }
 

@@ -30,7 +30,7 @@ public final class Uninterruptible {
 
     /** Like {@link #call}, for a job without a result. */
     public static void run(Runnable job) {
-        var unused = call(() -> {
+        var _ = call(() -> {
             job.run();
             return true;
         });
@@ -42,9 +42,9 @@ public final class Uninterruptible {
      */
     public static void await(CompletableFuture<?> future, Duration limit) {
         var done = new CountDownLatch(1);
-        var unused = future.whenComplete((value, failure) -> done.countDown());
+        var _ = future.whenComplete((value, failure) -> done.countDown());
         if (!future.isDone()) {
-            var unusedInTime = call(() -> {
+            var _ = call(() -> {
                 try {
                     return done.await(limit.toNanos(), TimeUnit.NANOSECONDS);
                 } catch (InterruptedException e) {

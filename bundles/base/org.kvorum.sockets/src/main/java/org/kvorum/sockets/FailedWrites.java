@@ -24,13 +24,13 @@ public final class FailedWrites extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         // The failure of a void promise goes to exceptionCaught.
-        var unused = ctx.write(message, promise.isVoid() ? promise : promise.addListener(CHECK));
+        var _ = ctx.write(message, promise.isVoid() ? promise : promise.addListener(CHECK));
     }
 
     private static void check(ChannelFuture write) {
         if (!write.isSuccess() && UnexpectedErrors.include(write.cause())) {
             UnexpectedErrors.log("closing a connection after a write error", write.cause());
-            var unused = write.channel().close();
+            var _ = write.channel().close();
         }
     }
 }

@@ -49,7 +49,7 @@ final class NotifySocket {
             done(connected.channel().writeAndFlush(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
             done(connected.channel().close());
         } finally {
-            var unused = group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+            var _ = group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -46,7 +46,7 @@ public final class UnexpectedErrors {
 
     /** Logs what the task of a timer throws. Netty would swallow it. Returns the timer. */
     public static <T> ScheduledFuture<T> watched(ScheduledFuture<T> timer) {
-        var unused = timer.addListener(done -> {
+        var _ = timer.addListener(done -> {
             if (!done.isCancelled()) {
                 log("a connection timer failed", done.cause());
             }

@@ -51,7 +51,7 @@ public final class GoInteger {
     private static long within(String text, int bits, boolean signed) {
         // For unsigned numbers, Go accepts no sign, not even a plus.
         var number = parse(text)
-                .filter(any -> signed || Character.isDigit(text.charAt(0)))
+                .filter(_ -> signed || Character.isDigit(text.charAt(0)))
                 .orElseThrow(() -> new IllegalArgumentException("parse error"));
         if (number.bitLength() > bits) {
             throw new IllegalArgumentException("value out of range");

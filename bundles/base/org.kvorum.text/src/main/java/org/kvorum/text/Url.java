@@ -98,7 +98,7 @@ public record Url(String text, String scheme, String authority, String path) {
         for (int i = 0; i < rest.length(); i++) {
             require(' ' <= rest.charAt(i) && rest.charAt(i) != 0x7f, "net/url: invalid control character in URL", "");
         }
-        var unused = unescaped(given.substring(rest.length()));
+        var _ = unescaped(given.substring(rest.length()));
         var scheme = scheme(rest);
         var text = scheme + given.substring(scheme.length());
         rest = before('?', rest.substring(scheme.isEmpty() ? 0 : scheme.length() + 1));
@@ -134,7 +134,7 @@ public record Url(String text, String scheme, String authority, String path) {
         for (int i = 0; i < user.length(); i++) {
             require(isOneOf(user.charAt(i), USER_MARKS), "net/url: invalid userinfo", "");
         }
-        var unused = unescaped(user);
+        var _ = unescaped(user);
     }
 
     private static String checkedHost(String host, boolean oneColon) {
@@ -175,7 +175,7 @@ public record Url(String text, String scheme, String authority, String path) {
         require(address.indexOf(':') >= 0 && address.indexOf('%') < 0, "invalid IP-literal", "");
         try {
             // With brackets, this makes no DNS query.
-            var unused = InetAddress.getByName("[" + address + "]");
+            var _ = InetAddress.getByName("[" + address + "]");
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("invalid host: " + address + " is not an IPv6 address", e);
         }

@@ -68,7 +68,7 @@ final class CertificateSignature {
 
     /** Checks that the owner of a key has made the signature. */
     void verify(@Nullable PublicKey key) throws CertificateException {
-        var unused = Der.read("the signature is not accepted", () -> {
+        var _ = Der.read("the signature is not accepted", () -> {
             Der.require(
                     ALGORITHMS.containsKey(oid()),
                     "its algorithm " + oid() + " is insecure or unknown; sign with SHA-256, SHA-384 or SHA-512");

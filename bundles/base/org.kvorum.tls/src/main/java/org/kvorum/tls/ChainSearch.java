@@ -89,7 +89,7 @@ final class ChainSearch {
     }
 
     private boolean canComplete(List<Certificate> chain) {
-        var last = chain.get(chain.size() - 1);
+        var last = chain.getLast();
         for (var source : List.of(trusted, sent)) {
             boolean isTrusted = source.equals(trusted);
             for (var issuer : source.issuersOf(last)) {
@@ -101,7 +101,7 @@ final class ChainSearch {
                     if (isTrusted ? isValid(chain) : canComplete(chain)) {
                         return true;
                     }
-                    chain.remove(chain.size() - 1);
+                    chain.removeLast();
                 }
             }
         }
@@ -120,7 +120,7 @@ final class ChainSearch {
             // The first two versions have no extensions, so they cannot say that they are CAs.
             Der.require(extensions.isAuthority() || issuer.version() < 3, "it is not a CA certificate");
             Der.require(extensions.allowsCertificateSignatures(), "its key usage lacks keyCertSign");
-            chain.get(chain.size() - 1).signature().verify(issuer.key());
+            chain.getLast().signature().verify(issuer.key());
             checkAlone(issuer);
             if (!isTrusted && !extensions.isAuthority()) {
                 throw CertificateRejectedException.unverified("an intermediate CA certificate must be X.509 version 3");

@@ -30,7 +30,7 @@ final class ClientStart extends ChannelDuplexHandler {
     public void handlerAdded(ChannelHandlerContext ctx) {
         written = new PendingWriteQueue(ctx);
         try {
-            var unused = tls.next()
+            var _ = tls.next()
                     .whenComplete((made, failure) -> ctx.executor().execute(() -> {
                         if (failure != null) {
                             ctx.fireExceptionCaught(failure);
@@ -40,7 +40,7 @@ final class ClientStart extends ChannelDuplexHandler {
                         }
                     }));
         } catch (RejectedExecutionException e) {
-            var unused = ctx.close();
+            var _ = ctx.close();
         }
     }
 
@@ -67,7 +67,7 @@ final class ClientStart extends ChannelDuplexHandler {
         ctx.pipeline().addBefore(ctx.name(), null, handler);
         ctx.pipeline().addBefore(ctx.name(), null, TlsFailures.INSTANCE);
         if (written != null) {
-            var unused = written.removeAndWriteAll();
+            var _ = written.removeAndWriteAll();
         }
         ctx.flush();
         ctx.pipeline().remove(this);
@@ -76,7 +76,7 @@ final class ClientStart extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         if (written == null) {
-            var unused = ctx.write(message, promise);
+            var _ = ctx.write(message, promise);
         } else {
             written.add(message, promise);
         }

@@ -59,7 +59,7 @@ final class FirstBytes extends ByteToMessageDecoder {
             return;
         }
         try {
-            var unused = tls.next()
+            var _ = tls.next()
                     .whenComplete((loaded, failure) -> ctx.executor().execute(() -> {
                         if (failure != null) {
                             end.failed(ctx.channel(), failure);
@@ -105,12 +105,12 @@ final class FirstBytes extends ByteToMessageDecoder {
         if (http2) {
             close(ctx);
         } else {
-            var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(HTTP_RESPONSE, StandardCharsets.US_ASCII))
+            var _ = ctx.writeAndFlush(Unpooled.copiedBuffer(HTTP_RESPONSE, StandardCharsets.US_ASCII))
                     .addListener(ChannelFutureListener.CLOSE);
         }
     }
 
     private static void close(ChannelHandlerContext ctx) {
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 }

@@ -41,7 +41,7 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
                         () -> {
                             if (!over) {
                                 failed(channel, "the handshake took longer than " + SECONDS_MAX + " seconds");
-                                var unused = channel.close();
+                                var _ = channel.close();
                             }
                         },
                         SECONDS_MAX,
@@ -56,9 +56,9 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     Executor awaiting(Channel channel, Executor workers) {
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         return task -> {
-            var unused = CompletableFuture.runAsync(task, workers)
+            var _ = CompletableFuture.runAsync(task, workers)
                     .whenCompleteAsync(
-                            (none, failure) -> {
+                            (_, failure) -> {
                                 if (failure != null) {
                                     failed(channel, failure);
                                 }
@@ -72,7 +72,7 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
 
     private void closeIfEnded(Channel channel) {
         if (inputEnded && tasks == 0) {
-            var unused = channel.close();
+            var _ = channel.close();
         }
     }
 
@@ -91,7 +91,7 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
         report(channel, failure);
         if (isDefect.test(failure)) {
             LOG.error("TLS handshake failed with an internal server error", failure);
-            var unused = channel.close();
+            var _ = channel.close();
         }
     }
 

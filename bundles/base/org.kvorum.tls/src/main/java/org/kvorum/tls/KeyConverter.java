@@ -73,7 +73,7 @@ final class KeyConverter {
                 yield rsa(Der.list(Der.first(info.getPublicKeyData().getBytes())));
             }
             case EC -> {
-                var unused = curve(parameters);
+                var _ = curve(parameters);
                 yield KeyFactory.getInstance("EC").generatePublic(spec);
             }
             case ED25519 -> {

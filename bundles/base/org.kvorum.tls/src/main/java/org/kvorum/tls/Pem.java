@@ -141,7 +141,7 @@ public final class Pem {
 
     private static boolean isWellFormed(List<String> lines) {
         var label = boundary(lines.get(0), BEGIN);
-        if (!label.endsWith("-----") || !label.equals(boundary(lines.get(lines.size() - 1), END))) {
+        if (!label.endsWith("-----") || !label.equals(boundary(lines.getLast(), END))) {
             return false;
         }
         var content = lines.subList(1, lines.size() - 1).stream()

@@ -36,12 +36,12 @@ final class TlsFailures extends ChannelDuplexHandler {
         if (tls != null) {
             ((SslHandler) tls.handler()).setCloseNotifyFlushTimeoutMillis(0);
             Runnable force = () -> {
-                var unusedForced = tls.close();
+                var _ = tls.close();
             };
             var limit = ctx.executor().schedule(force, CLOSE_SECONDS, TimeUnit.SECONDS);
             ctx.channel().closeFuture().addListener(closed -> limit.cancel(false));
         }
-        var unused = ctx.close(promise);
+        var _ = ctx.close(promise);
     }
 
     /** A task of the handshake can still fail when the connection has ended, and its handlers are removed. */

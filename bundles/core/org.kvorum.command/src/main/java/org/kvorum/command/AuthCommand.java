@@ -245,7 +245,7 @@ public sealed interface AuthCommand extends Command {
 
     /** The password in field 2 is not kept, but must be a valid text. */
     private static String nameBeforePassword(Bytes message) {
-        var unused = findText(2, message);
+        var _ = findText(2, message);
         return findText(1, message);
     }
 

@@ -162,10 +162,10 @@ public record Envelope(long requestId, String username, long authRevision, Comma
                     } else if (found == rank) {
                         body = in.merged(body);
                     } else if (rank < found) {
-                        var unused = decodeCommand(in.field(), in.bytes());
+                        var _ = decodeCommand(in.field(), in.bytes());
                     } else {
                         if (body != null) {
-                            var unused = decodeCommand(PRECEDENCE[rank], body);
+                            var _ = decodeCommand(PRECEDENCE[rank], body);
                         }
                         rank = found;
                         body = in.bytes();
@@ -204,7 +204,7 @@ public record Envelope(long requestId, String username, long authRevision, Comma
             case 1301 -> ClusterMemberAttrSet.decode(body);
             case 1302 -> DowngradeInfoSet.decode(body);
             case 1102, 1202, 9900 -> {
-                var unused = WireReader.findText(1, body);
+                var _ = WireReader.findText(1, body);
                 yield new OtherCommand(field);
             }
             case 1013, 1106, 1107 -> {

@@ -53,7 +53,7 @@ public sealed interface RequestOp {
                 case BYTES + 1, BYTES + 2, BYTES + 3, BYTES + 4 -> {
                     if (variant != in.field()) {
                         // The last variant counts, but an earlier one must be valid too.
-                        var unused = variant == 0 ? null : of(variant, body, nested, depth);
+                        var _ = variant == 0 ? null : of(variant, body, nested, depth);
                         variant = in.field();
                         body = Bytes.EMPTY;
                         nested = variant == 4 ? new ArrayList<>(1) : List.of();

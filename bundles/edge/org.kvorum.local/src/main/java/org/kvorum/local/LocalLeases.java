@@ -78,7 +78,7 @@ final class LocalLeases extends AbstractLeases {
     protected CompletableFuture<Void> revokeHeld(long id) {
         var revocation = propose(new LeaseRevokeRequest(id));
         revocations.add(revocation);
-        var unused = revocation.whenComplete((applied, failure) -> revocations.remove(revocation));
+        var _ = revocation.whenComplete((applied, failure) -> revocations.remove(revocation));
         return revocation.thenApply(applied -> null);
     }
 

@@ -76,7 +76,7 @@ public final class ElectionService extends QueueService {
 
     private static CompletableFuture<Contender> leave(Contender contender, LocalClient client, Throwable failure) {
         client.beginCleanup();
-        return client.queue().leave(contender.key(), contender.createRevision()).handle((left, ignored) -> {
+        return client.queue().leave(contender.key(), contender.createRevision()).handle((left, _) -> {
             throw RpcFailures.of(failure);
         });
     }

@@ -63,7 +63,7 @@ public final class LockService extends QueueService {
     private static CompletableFuture<Optional<Long>> release(
             Contender contender, LocalClient client, Throwable failure) {
         client.beginCleanup();
-        return delete(contender.key(), client).handle((revision, ignored) -> {
+        return delete(contender.key(), client).handle((revision, _) -> {
             throw RpcFailures.of(failure);
         });
     }

@@ -95,7 +95,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
     private void poll() {
         waiting = false;
         stopWatching();
-        var unused = client.keyValue()
+        var _ = client.keyValue()
                 .get(LockQueue.first(name))
                 .whenComplete((found, failure) -> serial.execute(() -> {
                     if (failure != null || ended) {

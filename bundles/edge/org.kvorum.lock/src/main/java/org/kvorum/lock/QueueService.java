@@ -37,7 +37,7 @@ abstract class QueueService implements RpcService {
             } catch (WireFormatException e) {
                 throw RpcException.of(e);
             }
-            var unused = result.whenComplete((response, failure) -> {
+            var _ = result.whenComplete((response, failure) -> {
                 if (failure == null) {
                     reply.send(response);
                 } else {

@@ -79,7 +79,7 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<KvorumMem
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "unmount")
     void mount(ServiceReference<RpcService> reference, RpcService service) {
         var only = reference.getProperty(KvorumMember.NAME);
-        addSource(reference, new ServiceSource(service, only, (member, unused) -> List.of(service)));
+        addSource(reference, new ServiceSource(service, only, (member, _) -> List.of(service)));
     }
 
     void unmount(ServiceReference<RpcService> reference) {

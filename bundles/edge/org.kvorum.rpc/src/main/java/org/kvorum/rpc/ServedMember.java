@@ -132,7 +132,7 @@ final class ServedMember implements AutoCloseable {
                 opened.reconfigure(definition.current());
             }
             var properties = FrameworkUtil.asDictionary(Map.of(KvorumMember.NAME, name));
-            var unused = opened.ready()
+            var _ = opened.ready()
                     .thenRun(() -> ready = context.registerService(
                             ClientEndpointReady.class, new ClientEndpointReady() {}, properties));
             registrations.push(context.registerService(SlowRequests.class, opened.slowRequests(), properties));

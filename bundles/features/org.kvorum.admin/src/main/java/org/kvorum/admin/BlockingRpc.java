@@ -91,7 +91,7 @@ public final class BlockingRpc {
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     public <T> CompletableFuture<T> track(CompletableFuture<T> call) {
         running.add(call);
-        var unused = call.whenComplete((response, failure) -> running.remove(call));
+        var _ = call.whenComplete((response, failure) -> running.remove(call));
         if (canceled) {
             call.cancel(false);
         }

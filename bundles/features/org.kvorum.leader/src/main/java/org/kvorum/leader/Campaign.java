@@ -89,17 +89,17 @@ final class Campaign {
         switch (next) {
             case STANDBY -> {
                 attempt.cancel(false);
-                var unused = attempt.thenAccept(HeldLock::close);
+                var _ = attempt.thenAccept(HeldLock::close);
                 attempt = new CompletableFuture<>();
                 condition = null;
             }
             case CANDIDATE -> {
                 attempt = settings.election().campaign(settings.candidate(), settings.ttl());
-                var unused = attempt.thenRun(this::wake);
+                var _ = attempt.thenRun(this::wake);
             }
             case STARTING -> register(attempt.join());
             case STOPPING -> {
-                var unused = Objects.requireNonNull(condition).unregister();
+                var _ = Objects.requireNonNull(condition).unregister();
                 boolean held = attempt.join().isHeld();
                 (held ? LOG.atInfo() : LOG.atWarn())
                         .addKeyValue("election", settings.name())
@@ -120,7 +120,7 @@ final class Campaign {
         var service = new ConditionService(context, CONDITION + settings.name(), properties, this::wake);
         condition = service;
         // A loss does not wait for the next step. The lock deletes its key when this stage returns.
-        var unused = lock.lost().thenRun(() -> Tasks.await(service.unregister(), settings.ttl()));
+        var _ = lock.lost().thenRun(() -> Tasks.await(service.unregister(), settings.ttl()));
     }
 
     private void wake() {
@@ -148,6 +148,6 @@ final class Campaign {
         closed = true;
         wake();
         Tasks.await(finished, Tasks.STOP_TIMEOUT);
-        var unused = finished.thenRun(problems::close);
+        var _ = finished.thenRun(problems::close);
     }
 }

@@ -33,7 +33,7 @@ final class ConditionService {
             ending.join();
             registration.unregister();
         });
-        var unused = unregistered.thenRun(returned);
+        var _ = unregistered.thenRun(returned);
     }
 
     /** Returns whether the registration, or the unregistration after a call of {@link #unregister}, is unfinished. */

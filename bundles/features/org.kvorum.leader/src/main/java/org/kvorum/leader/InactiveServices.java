@@ -63,7 +63,7 @@ public final class InactiveServices {
     void start() {
         context.addServiceListener(serviceListener);
         context.addBundleListener(bundleListener);
-        var unused = Tasks.start("inactive", () -> {
+        var _ = Tasks.start("inactive", () -> {
             while (!Tasks.await(closed, Duration.ofSeconds(2))) {
                 poll();
             }

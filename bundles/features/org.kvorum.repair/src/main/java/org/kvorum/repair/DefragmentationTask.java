@@ -71,7 +71,7 @@ final class DefragmentationTask implements MaintenanceTask {
         var others = now.members().stream()
                 .filter(other -> other.id() != now.ownId() && asked.contains(other.id()))
                 .toList();
-        var unused = PeerQueries.of(others, this::isActive)
+        var _ = PeerQueries.of(others, this::isActive)
                 .thenAccept(responses -> supervised.loop().execute(() -> {
                     if (responses.size() == others.size() && !responses.containsValue(true)) {
                         defragment(reason);
@@ -94,7 +94,7 @@ final class DefragmentationTask implements MaintenanceTask {
         var before = room();
         context.journal().record("defragment", "defragmenting, because " + reason);
         // The member logs the result, also a failure. The sizes show whether it has helped.
-        var unused = member.maintenance()
+        var _ = member.maintenance()
                 .defragment(Caller.process())
                 .whenComplete((done, failure) -> supervised.loop().execute(() -> {
                     policy = policy.after(before, room(), context.nanos());

@@ -157,7 +157,7 @@ final class HashCheck implements MaintenanceTask {
                 .toList();
         long revision = revisionOf(asked, now);
         var timeout = TIMEOUT.plusSeconds(now.status().dbSizeBytes() / BYTES_PER_SECOND_MIN);
-        var unused = HashComparison.collect(
+        var _ = HashComparison.collect(
                         asked,
                         revision,
                         (each, at) -> each.id() == now.ownId()
@@ -286,7 +286,7 @@ final class HashCheck implements MaintenanceTask {
 
     private void propose(AlarmRequest request, String action, String reason) {
         context.journal().record(action, reason);
-        var unused = member.propose(request, Caller.process()).exceptionally(failure -> {
+        var _ = member.propose(request, Caller.process()).exceptionally(failure -> {
             LOG.atWarn()
                     .addKeyValue("error", Futures.unwrap(failure).getMessage())
                     .log("failed to change an alarm");

@@ -149,7 +149,7 @@ final class HistoryGuard {
             busy = true;
             requested = false;
             heard = false;
-            var unused = supervised
+            var _ = supervised
                     .peers()
                     .logDigest(urls, runs ? LONG_TIMEOUT : TIMEOUT)
                     .thenCompose(theirs -> supervised.logDigest().thenAcceptAsync(mine -> compare(mine, theirs), loop))

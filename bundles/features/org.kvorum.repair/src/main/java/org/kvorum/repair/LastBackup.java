@@ -42,7 +42,7 @@ final class LastBackup {
         this.parts = parts;
         this.tools = tools;
         this.member = member;
-        var unused = member.cancelled().thenRun(this::cancel);
+        var _ = member.cancelled().thenRun(this::cancel);
     }
 
     /** Returns whether the target of {@code --backup-to} has a timeline. Fails if the target does not exist. */

@@ -50,7 +50,7 @@ final class PeerHashes {
         comparing = true;
         long begunNanos = context.nanos();
         // After a failure, the revision may be one that a member has compacted.
-        var unused = HashComparison.collect(
+        var _ = HashComparison.collect(
                         healthyQuorum.healthy(),
                         last == null ? healthyQuorum.revision() : 0,
                         (other, revision) ->

@@ -136,7 +136,7 @@ final class RecoveryDriver {
             // With a static list, a join needs no search either.
             var begun =
                     flags.joins() && !flags.discovers() ? poller.discover() : CompletableFuture.completedFuture(null);
-            var unused = begun.whenComplete((found, failure) -> member.loop().execute(this::round));
+            var _ = begun.whenComplete((found, failure) -> member.loop().execute(this::round));
         });
 
         return recovered;
@@ -170,7 +170,7 @@ final class RecoveryDriver {
             recovered.completeExceptionally(Futures.unwrap(e));
             return;
         }
-        var unused = poller.ask(Stream.concat(listed.stream(), known.stream()).toList(), initialMembers)
+        var _ = poller.ask(Stream.concat(listed.stream(), known.stream()).toList(), initialMembers)
                 .thenCompose(peers ->
                         logsOf(peers).thenComposeAsync(logs -> take(decide(facts(listed, peers, logs))), member.loop()))
                 .whenComplete((done, failure) -> {

@@ -71,7 +71,7 @@ final class RecoveryTask implements MaintenanceTask {
             return;
         }
         promoting = true;
-        var unused = member.linearizableRead()
+        var _ = member.linearizableRead()
                 .thenComposeAsync(
                         read -> CAUGHT_UP.toNanos() < context.nanos() - now.nanos()
                                 ? CompletableFuture.completedFuture(null)

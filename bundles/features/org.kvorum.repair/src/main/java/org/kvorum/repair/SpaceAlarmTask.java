@@ -50,7 +50,7 @@ final class SpaceAlarmTask implements MaintenanceTask {
 
     private void clear(long id, String why) {
         clearing = true;
-        var unused = supervised
+        var _ = supervised
                 .member()
                 .propose(new AlarmRequest(AlarmRequest.DEACTIVATE, id, AlarmRequest.NOSPACE), Caller.process())
                 .whenComplete((done, failure) -> supervised.loop().execute(() -> ended(id, why, done, failure)));

@@ -242,7 +242,7 @@ final class Supervisor {
     /** Does not delay the round: a member that does not respond must not delay the tasks. */
     private void ask(MemberInfo other) {
         if (asked.add(other.id())) {
-            var unused = PeerQueries.of(
+            var _ = PeerQueries.of(
                             List.of(other),
                             one -> supervised
                                     .peers()

@@ -77,7 +77,7 @@ final class UnlistedMembers implements MaintenanceTask {
     private void remove(MemberInfo gone) {
         removing = true;
         var name = RecoveryPolicy.names(Stream.of(gone));
-        var unused = member.cluster()
+        var _ = member.cluster()
                 .removeMember(gone.id(), Caller.process())
                 .whenCompleteAsync(
                         (change, failure) -> {

@@ -36,7 +36,7 @@ final class ConfiguredComponents {
                     && component.factory == null
                     && component.bundle.state != Bundle.STOPPING) {
                 for (var pid : component.configurationPid) {
-                    byPid.computeIfAbsent(pid, any -> new ArrayList<>()).add(component);
+                    byPid.computeIfAbsent(pid, _ -> new ArrayList<>()).add(component);
                 }
             }
         }

@@ -138,7 +138,7 @@ final class CurrentCondition {
             return CompletableFuture.completedFuture(false);
         }
         var confirmation = confirmations.computeIfAbsent(keys.refresh(), read -> new CompletableFuture<>());
-        var unused = runtime.schedule(CONFIRMATION_TIMEOUT, () -> confirmation.complete(false));
+        var _ = runtime.schedule(CONFIRMATION_TIMEOUT, () -> confirmation.complete(false));
         return confirmation;
     }
 

@@ -77,14 +77,14 @@ final class Deliveries {
         }
         if (managedServices.needsMarker()) {
             var arrived = managedServices.newMarker();
-            ManagedService service = none -> arrived.complete(true);
+            ManagedService service = _ -> arrived.complete(true);
             var properties = FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_PID, MARKER + ".service"));
             unregisterAfter(arrived, context.registerService(ManagedService.class, service, properties));
         }
     }
 
     private static void unregisterAfter(CompletableFuture<?> arrived, ServiceRegistration<?> registration) {
-        var unused = arrived.thenRun(registration::unregister);
+        var _ = arrived.thenRun(registration::unregister);
     }
 
     void close() {
@@ -112,7 +112,7 @@ final class Deliveries {
                     "Configuration Admin cannot deliver this change or later ones, because some " + receiver
                             + " does not return; a thread dump shows which");
             marker = new CompletableFuture<>();
-            var unused = marker.thenAccept(arrived -> {
+            var _ = marker.thenAccept(arrived -> {
                 slow.cancel();
                 if (arrived) {
                     covered.forEach(pending::remove);

@@ -48,7 +48,7 @@ final class Problems implements ProblemSource {
         var step = new CompletableFuture<Boolean>();
         var timer = runtime.schedule(SLOW, () -> {
             set(step, Map.of(name, problem));
-            var unused = step.thenRun(() -> set(step, Map.of()));
+            var _ = step.thenRun(() -> set(step, Map.of()));
         });
         return () -> {
             timer.cancel();

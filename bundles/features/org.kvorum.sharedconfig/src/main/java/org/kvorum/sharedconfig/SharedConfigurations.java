@@ -215,7 +215,7 @@ public final class SharedConfigurations implements SubscriptionStatus {
         if (retry) {
             schedule();
         }
-        var unused = runtime.schedule(TICK, this::tick);
+        var _ = runtime.schedule(TICK, this::tick);
     }
 
     /** Runs on the thread that has changed a configuration, before the components are notified. */
@@ -421,7 +421,7 @@ public final class SharedConfigurations implements SubscriptionStatus {
         /** First writes the configuration again. Then deletes it, which resets the change count in Felix SCR. */
         private void repair(String pid, Map<String, Object> properties, String names) throws IOException {
             long now = ticks.get();
-            var repair = repairs.computeIfAbsent(pid, any -> new Repair(0, now));
+            var repair = repairs.computeIfAbsent(pid, _ -> new Repair(0, now));
             // A targeted PID hides this one, so a repair would only restart the other components.
             boolean targeted = stored.keySet().stream().anyMatch(other -> other.startsWith(pid + "|"));
             if (repair.steps() == 2 || targeted) {

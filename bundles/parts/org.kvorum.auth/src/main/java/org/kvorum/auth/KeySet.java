@@ -48,7 +48,7 @@ final class KeySet {
                 .sorted(Comparator.comparing(Interval::begin))
                 .toList();
         for (var next : sorted) {
-            var last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            var last = merged.isEmpty() ? null : merged.getLast();
             if (last == null || !last.reaches(next.begin)) {
                 merged.add(next);
             } else if (!last.reaches(next.end)) {

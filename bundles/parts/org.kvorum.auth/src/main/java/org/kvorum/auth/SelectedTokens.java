@@ -29,7 +29,7 @@ final class SelectedTokens {
         this.options = options;
         this.environment = environment;
         this.name = options.tokens().split(",", 2)[0];
-        var unused = find();
+        var _ = find();
     }
 
     /** Returns the tokens; {@code null} if no bundle provides this kind. */

@@ -40,7 +40,7 @@ final class BackupUrl {
             Validation.require(
                     FORM.matcher(url).matches(),
                     "--backup-to must be a URL, such as file:///mnt/backup or s3://bucket/prefix");
-            var unused = Url.parse(url);
+            var _ = Url.parse(url);
         }
     }
 }

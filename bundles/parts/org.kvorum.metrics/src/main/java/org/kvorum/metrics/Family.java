@@ -45,7 +45,7 @@ final class Family<S extends Series> {
         this.labelNames = labelNames.clone();
         if (labelNames.length == 0) {
             // A series without labels is shown even before its first value.
-            var unused = with();
+            var _ = with();
         }
     }
 

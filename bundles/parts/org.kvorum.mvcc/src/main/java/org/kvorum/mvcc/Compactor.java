@@ -111,14 +111,14 @@ final class Compactor {
         var before = last;
         last = job.removed;
         waiting.add(job);
-        var unusedEnd = job.removed.whenComplete((done, failure) -> waiting.remove(job));
-        var unused = before.whenComplete((done, failure) -> loop.execute(() -> begin(job, OPEN_READS_WAITS)));
+        var _ = job.removed.whenComplete((done, failure) -> waiting.remove(job));
+        var _ = before.whenComplete((done, failure) -> loop.execute(() -> begin(job, OPEN_READS_WAITS)));
     }
 
     private void begin(Job job, int waits) {
         if (openReads.needs(job.revision)) {
             if (waits > 0) {
-                var unused = loop.schedule(OPEN_READS_INTERVAL, () -> begin(job, waits - 1));
+                var _ = loop.schedule(OPEN_READS_INTERVAL, () -> begin(job, waits - 1));
                 return;
             }
             openReads.abandon(job.revision);
@@ -235,13 +235,13 @@ final class Compactor {
         }
         failPoints.reach(FailPoint.COMPACT_BEFORE_COMMIT_BATCH);
         if (batch.size() > 0) {
-            var unusedWrite = backend.writeBehind(batch);
+            var _ = backend.writeBehind(batch);
         }
         failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_BATCH);
         var pause = pass.pause(start);
         Runnable next = () -> loop.schedule(pause, () -> slice(pass, number + 1));
         if (number % SLICES_AHEAD == 0) {
-            var unused = backend.commit().whenComplete((done, failure) -> {
+            var _ = backend.commit().whenComplete((done, failure) -> {
                 if (failure == null) {
                     next.run();
                 } else {
@@ -254,7 +254,7 @@ final class Compactor {
     }
 
     private void complete(CompletableFuture<Void> removed, CompletableFuture<Void> written) {
-        var unusedCommit = backend.commit();
-        var unused = written.whenComplete((done, failure) -> Futures.complete(removed, null, failure));
+        var _ = backend.commit();
+        var _ = written.whenComplete((done, failure) -> Futures.complete(removed, null, failure));
     }
 }

@@ -106,7 +106,7 @@ final class IndexHints {
             var saved = new IndexHint(slot, state.revision(), hint.draft.finish());
             costBytes = hint.costBytes;
             closeDraft();
-            var unused = backend.stamp(saved.stamp()).thenRun(() -> loop.execute(this::stamped));
+            var _ = backend.stamp(saved.stamp()).thenRun(() -> loop.execute(this::stamped));
         } catch (IOException | StorageException e) {
             warn(e);
             abandon();

@@ -288,8 +288,7 @@ final class MvccStore implements KvStore {
         hints.published(published, records.writtenBytes());
         if (!unpublishedJobs.isEmpty()) {
             failPoints.reach(FailPoint.COMPACT_BEFORE_COMMIT_SCHEDULED_COMPACT);
-            var unused =
-                    backend.commit().thenRun(() -> failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT));
+            var _ = backend.commit().thenRun(() -> failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT));
             unpublishedJobs.forEach(compactor::start);
             unpublishedJobs.clear();
         }

@@ -210,7 +210,7 @@ final class Restorer {
         if (batch.isEmpty()) {
             return;
         }
-        newest = batch.get(batch.size() - 1).main;
+        newest = batch.getLast().main;
         var sample = batch.get(0).key;
         int prefix = sample.length;
         for (var found : batch) {

@@ -24,13 +24,11 @@ final class BackendSeries {
         commit = quick(metrics, "etcd_disk_backend_commit", "commit called by backend");
         write = quick(metrics, "etcd_debugging_disk_backend_commit_write", "commit.write called by the backend");
         // Engines here do not have these two steps; the metrics stay empty.
-        var unusedRebalance = quick(
+        var _ = quick(
                 metrics, "etcd_debugging_disk_backend_commit_rebalance", "commit.rebalance called by the backend");
-        var unusedSpill =
-                quick(metrics, "etcd_debugging_disk_backend_commit_spill", "commit.spill called by the backend");
+        var _ = quick(metrics, "etcd_debugging_disk_backend_commit_spill", "commit.spill called by the backend");
         // The backend does not write snapshots itself; the metric stays empty.
-        var unusedSnapshot = metrics.histogram(
-                        "etcd_disk_backend_snapshot_duration_seconds", "Never observed.", 0.01, 2, 17)
+        var _ = metrics.histogram("etcd_disk_backend_snapshot_duration_seconds", "Never observed.", 0.01, 2, 17)
                 .with();
         defragment = metrics.histogram(
                         "etcd_disk_backend_defrag_duration_seconds", "Duration of a defragmentation.", 0.1, 2, 13)

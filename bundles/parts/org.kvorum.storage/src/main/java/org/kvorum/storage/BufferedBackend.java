@@ -246,7 +246,7 @@ public final class BufferedBackend implements Backend {
         var committed = commit();
         series.defragmentationBegun();
         return committed
-                .thenCompose(unused -> {
+                .thenCompose(_ -> {
                     var done = new CompletableFuture<Void>();
                     commitLoop.execute(() -> reclaim(done, /* begun= */ false));
                     return done;
@@ -502,7 +502,7 @@ public final class BufferedBackend implements Backend {
                                         + READERS_WAIT.toSeconds() + " s; "
                                         + (begun ? "the defragmentation continues" : "try again")
                                         + " when the reader has finished")));
-        var unused = readers.whenComplete((closed, timeout) -> commitLoop.execute(() -> {
+        var _ = readers.whenComplete((closed, timeout) -> commitLoop.execute(() -> {
             timer.cancel();
             reclaimAfterReaders(done, timeout);
         }));

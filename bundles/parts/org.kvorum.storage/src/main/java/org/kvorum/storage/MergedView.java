@@ -52,7 +52,7 @@ final class MergedView implements DatabaseView {
             DatabaseView.super.getAll(bucket, keys, receiver);
             return;
         }
-        if (keys.isEmpty() || !state.reachesDownTo(bucket, keys.get(keys.size() - 1))) {
+        if (keys.isEmpty() || !state.reachesDownTo(bucket, keys.getLast())) {
             // the usual case: only newer revisions are buffered
             state.engine().view().getAll(bucket, keys, receiver);
             return;

@@ -150,7 +150,7 @@ final class StoreMigration implements Backend.Migration {
             var failed = cutOverNow(point);
             Futures.complete(done, null, failed);
         });
-        var unused = copied.whenComplete((nothing, failure) -> {
+        var _ = copied.whenComplete((_, failure) -> {
             if (failure != null) {
                 done.completeExceptionally(failure);
             }
@@ -177,7 +177,7 @@ final class StoreMigration implements Backend.Migration {
             }
             stage = Stage.OVER;
             host.ended();
-            var unused = host.use(target, view, durable).thenRun(() -> left.complete(null));
+            var _ = host.use(target, view, durable).thenRun(() -> left.complete(null));
             return null;
         } finally {
             engineLock.unlock();

@@ -67,7 +67,7 @@ public final class OtlpSenders implements GrpcSenderProvider {
             }
             // OTLP asks clients to retry an export while the collector is unavailable.
             var method = new ApiMethod(config.getFullMethodName(), false, MethodAccess.EVERYBODY);
-            var unused = rpc.call(method, Bytes.wrap(request.toByteArray()), CallOptions.within(config.getTimeout()))
+            var _ = rpc.call(method, Bytes.wrap(request.toByteArray()), CallOptions.within(config.getTimeout()))
                     .handle((response, failure) -> failure == null
                             ? new Response(GrpcStatusCode.OK, "", response)
                             : Response.of(Errors.of(failure)))

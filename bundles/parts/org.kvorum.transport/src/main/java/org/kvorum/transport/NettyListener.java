@@ -81,7 +81,7 @@ final class NettyListener implements PeerListener {
 
     /** Writes a warning if the certificate expires soon. */
     private void checkCertificate() {
-        var unused = security.remainingSeconds();
+        var _ = security.remainingSeconds();
         Objects.requireNonNull(certificates).schedule(CERTIFICATE_INTERVAL, this::checkCertificate);
     }
 

@@ -178,6 +178,6 @@ final class CatchUp {
     }
 
     private static long lastOf(List<KvEvent> events) {
-        return events.get(events.size() - 1).modRevision();
+        return events.getLast().modRevision();
     }
 }

@@ -475,7 +475,7 @@ final class HubStream implements WatchStream {
     }
 
     void removeLagging(Watcher watcher) {
-        var last = lagging.remove(lagging.size() - 1);
+        var last = lagging.removeLast();
         if (last != watcher) {
             lagging.set(watcher.laggingIndex, last);
             last.laggingIndex = watcher.laggingIndex;

@@ -133,9 +133,9 @@ final class MemberMetrics {
 
     /** Publishes metrics that dashboards expect but that never change here, for example those of etcd's gRPC proxy. */
     private void showUnused() {
-        var unusedSync = metrics.histogram("etcd_snap_db_fsync_duration_seconds", "Never observed.", 0.001, 2, 14)
+        var _ = metrics.histogram("etcd_snap_db_fsync_duration_seconds", "Never observed.", 0.001, 2, 14)
                 .with();
-        var unusedSave = metrics.histogram("etcd_snap_db_save_total_duration_seconds", "Never observed.", 0.1, 2, 10)
+        var _ = metrics.histogram("etcd_snap_db_save_total_duration_seconds", "Never observed.", 0.1, 2, 10)
                 .with();
         zeroLevel("etcd_grpc_proxy_cache_hits_total");
         zeroLevel("etcd_grpc_proxy_cache_keys_total");
@@ -148,11 +148,11 @@ final class MemberMetrics {
     }
 
     private void zero(String name) {
-        var unused = metrics.counter(name, "Always 0.");
+        var _ = metrics.counter(name, "Always 0.");
     }
 
     private void zeroLevel(String name) {
-        var unused = metrics.gauge(name, "Always 0.");
+        var _ = metrics.gauge(name, "Always 0.");
     }
 
     /** Removes the metrics that are read from the member, before it closes its store. */

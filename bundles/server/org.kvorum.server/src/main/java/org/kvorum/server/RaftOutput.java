@@ -60,7 +60,7 @@ record RaftOutput(
     @Override
     public boolean takeSnapshot() {
         applier.runUnlessInstalling(() -> {
-            var unused = ownSnapshots.takeNow();
+            var _ = ownSnapshots.takeNow();
         });
         return true;
     }

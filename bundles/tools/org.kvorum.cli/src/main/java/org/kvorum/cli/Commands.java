@@ -93,7 +93,7 @@ public final class Commands {
         path.forEach(command -> flags.addAll(command.flags()));
         flags.add(Help.flag());
         Optional<CommandHandler> subcommand =
-                path.isEmpty() ? Optional.empty() : path.get(path.size() - 1).subcommand();
+                path.isEmpty() ? Optional.empty() : path.getLast().subcommand();
         if (subcommand.isEmpty()) {
             refuseIfElsewhere(route.wanted(global));
         }
@@ -141,7 +141,7 @@ public final class Commands {
      * @param words as typed so far; the last may be empty
      */
     public List<String> candidates(List<String> words) {
-        String last = words.isEmpty() ? "" : words.get(words.size() - 1);
+        String last = words.isEmpty() ? "" : words.getLast();
         CommandResolver route = CommandResolver.of(commands, words.subList(0, Math.max(0, words.size() - 1)), global);
         List<Subcommand> path = route.path();
         Stream<String> names;
@@ -155,7 +155,7 @@ public final class Commands {
         } else if (path.isEmpty()) {
             names = commands.names().stream();
         } else {
-            names = path.get(path.size() - 1).children().stream().map(Subcommand::name);
+            names = path.getLast().children().stream().map(Subcommand::name);
         }
         return names.filter(name -> name.startsWith(last)).sorted().toList();
     }

@@ -83,7 +83,7 @@ public final class NetworkConnections implements Connections {
     }
 
     private synchronized RpcClient client(List<String> targets) {
-        return clients.computeIfAbsent(targets, unused -> {
+        return clients.computeIfAbsent(targets, _ -> {
             var balancer = new Balancer(targets, dialer, Balancer.Policy.PICK_FIRST);
             if (targets.size() == 1) {
                 balancer.connectEarly();

@@ -127,7 +127,7 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     private void serveWhenReady() {
-        var unused = started.ready()
+        var _ = started.ready()
                 .thenApplyAsync(this::serve, loop)
                 .thenCompose(KvorumMember::joined)
                 .thenRunAsync(() -> {}, loop)
@@ -270,7 +270,7 @@ public final class KvorumServer implements AutoCloseable {
      */
     public Client client() {
         var client = clients.newClient(running(member));
-        var unused = over.thenRun(client::close);
+        var _ = over.thenRun(client::close);
         return client;
     }
 

@@ -71,17 +71,14 @@ final class Candidates {
      * @param member the member that the session has selected
      */
     List<String> after(List<String> words, String begun, Optional<String> member) {
-        if (words.isEmpty()
-                || words.equals(List.of("help"))
-                || words.get(words.size() - 1).equals("|")) {
+        if (words.isEmpty() || words.equals(List.of("help")) || words.getLast().equals("|")) {
             return ShellHelp.names();
         }
         var command = ShellHelp.scoped(words.get(0)).substring(KvorumCommands.SCOPE.length());
         var before = new ArrayList<>(words.subList(1, words.size()));
         boolean flag = begun.startsWith("-");
         var named = Arguments.option(
-                before.isEmpty() || before.get(before.size() - 1).equals("--member") ? new ArrayList<>() : before,
-                "--member");
+                before.isEmpty() || before.getLast().equals("--member") ? new ArrayList<>() : before, "--member");
         if (!flag && WITH_A_KEY.contains(command) && before.stream().allMatch(word -> word.startsWith("-"))) {
             return keys(named.or(() -> member), begun);
         }

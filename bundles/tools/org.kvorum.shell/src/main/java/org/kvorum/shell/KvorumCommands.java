@@ -373,7 +373,7 @@ public final class KvorumCommands {
             var target = targets.find(wanted);
             return new MemberConnections(targets.settingsOf(target.name()), target.channel());
         };
-        var passwords = session.get(PASSWORDS) instanceof Passwords own ? own : new Passwords(any -> Optional.empty());
+        var passwords = session.get(PASSWORDS) instanceof Passwords own ? own : new Passwords(_ -> Optional.empty());
         // without a value, put would take all later lines of the session
         var in = command.contains("put") && !isRedirected() ? InputStream.nullInputStream() : input(session);
         var streams = new StandardStreams(in, output(session), errors(session));

@@ -86,7 +86,7 @@ final class RemoteSession {
                 send(FrameType.DONE, session.execute(text, request.number()), Bytes.EMPTY);
             } else {
                 var words = List.of(text.split("\n", -1));
-                var found = session.candidates(words.subList(0, words.size() - 1), words.get(words.size() - 1));
+                var found = session.candidates(words.subList(0, words.size() - 1), words.getLast());
                 send(FrameType.DONE, 0, Bytes.utf8(String.join("\n", found)));
             }
         } catch (IOException e) {

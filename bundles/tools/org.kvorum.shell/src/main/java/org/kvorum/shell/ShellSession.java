@@ -115,7 +115,7 @@ final class ShellSession implements ShellConnection {
             var script = TypedLine.replace(line, this::isOwn, words -> {
                 var name = TYPED + names.size();
                 names.add(name);
-                put(name, (Function) (session, none) -> call(session, words));
+                put(name, (Function) (session, _) -> call(session, words));
                 return name;
             });
             var result = gogo.execute(script);

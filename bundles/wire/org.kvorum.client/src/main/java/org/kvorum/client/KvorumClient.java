@@ -397,7 +397,7 @@ public final class KvorumClient implements Client {
                 try {
                     return domain.isEmpty()
                             ? endpoints
-                            : NameServer.ofSystem().clientEndpoints(domain, name, !secure, ignored -> {}).stream()
+                            : NameServer.ofSystem().clientEndpoints(domain, name, !secure, _ -> {}).stream()
                                     .map(NameServer.ClientEndpoint::url)
                                     .toList();
                 } catch (IOException e) {

@@ -201,7 +201,7 @@ public final class MaintenanceAdmin {
         member.failFast();
         member.connectEarly();
         var result = calls.track(() -> operation.apply(rpc.with(member)), decoder);
-        var unused = result.whenCompleteAsync((value, failure) -> member.close(), rpc.scheduler());
+        var _ = result.whenCompleteAsync((value, failure) -> member.close(), rpc.scheduler());
         return calls.forApplication(result);
     }
 
@@ -254,7 +254,7 @@ public final class MaintenanceAdmin {
                             new KvorumException(StatusCode.ABORTED, "cannot write the snapshot: " + e));
                 }
                 if (bufferedBytes.addAndGet(-blob.length()) < SNAPSHOT_BUFFER_BYTES) {
-                    var unused = requests.thenAccept(RequestStream::ready);
+                    var _ = requests.thenAccept(RequestStream::ready);
                 }
             });
         }

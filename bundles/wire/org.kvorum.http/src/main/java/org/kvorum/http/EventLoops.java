@@ -50,7 +50,7 @@ public final class EventLoops implements AutoCloseable {
 
     @Override
     public void close() {
-        var unused = boss.shutdownGracefully(QUIET_MILLIS, STOP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = boss.shutdownGracefully(QUIET_MILLIS, STOP_MILLIS, TimeUnit.MILLISECONDS);
         workers.shutdownGracefully(QUIET_MILLIS, STOP_MILLIS, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(2 * STOP_MILLIS);
     }

@@ -30,7 +30,7 @@ final class HandshakeDelay {
 
     HandshakeDelay(CompletableFuture<Void> ready) {
         this.ready = ready;
-        var unused = ready.thenRun(() ->
+        var _ = ready.thenRun(() ->
                 waiting.keySet().forEach(ctx -> ctx.executor().execute(() -> release(ctx))));
     }
 

@@ -60,7 +60,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     @SuppressWarnings("ReferenceEquality")
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event == WebDispatcher.STOP) {
-            var unused = ctx.close();
+            var _ = ctx.close();
         }
         super.userEventTriggered(ctx, event);
     }
@@ -69,7 +69,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         UnexpectedErrors.log("closing a client connection after an error", cause);
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 
     @Override

@@ -119,7 +119,7 @@ public record Get(
         if (!page.more() || page.entries().isEmpty()) {
             return Optional.empty();
         }
-        var last = page.entries().get(page.entries().size() - 1).key();
+        var last = page.entries().getLast().key();
         var rest = new KeyRange(last.concat(Bytes.of((byte) 0)), keys.rangeEnd());
         return Optional.of(keys(rest).at(revision == 0 ? page.revision() : revision));
     }

@@ -36,6 +36,6 @@ public interface HeldLease extends AutoCloseable {
     /** As {@link #release()}, without waiting for it. */
     @Override
     default void close() {
-        var unused = release();
+        var _ = release();
     }
 }

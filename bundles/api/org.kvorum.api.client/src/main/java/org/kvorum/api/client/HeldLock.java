@@ -47,6 +47,6 @@ public interface HeldLock extends AutoCloseable {
     /** As {@link #release()}, without waiting for it. */
     @Override
     default void close() {
-        var unused = release();
+        var _ = release();
     }
 }

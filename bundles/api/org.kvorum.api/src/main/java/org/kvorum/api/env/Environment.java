@@ -64,7 +64,7 @@ public interface Environment extends PluginContext {
     }
 
     private static void repeat(EventLoop loop, Duration delay, Runnable task) {
-        var unused = loop.schedule(delay, () -> {
+        var _ = loop.schedule(delay, () -> {
             task.run();
             repeat(loop, delay, task);
         });

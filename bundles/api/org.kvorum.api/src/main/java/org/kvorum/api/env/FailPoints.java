@@ -20,6 +20,6 @@ public interface FailPoints {
 
     /** Called where the caller can only be delayed or stopped. */
     default void reach(FailPoint point) {
-        var unused = failure(point);
+        var _ = failure(point);
     }
 }

@@ -88,7 +88,7 @@ public interface LargeMessage {
     /** Like {@link #sendWhole(LargeMessage, ResponseStream)}, in a job that {@code offload} runs or rejects. */
     static void sendWhole(
             LargeMessage message, ResponseStream stream, Function<Runnable, CompletableFuture<Void>> offload) {
-        var unused = offload.apply(() -> sendWhole(message, stream)).whenComplete((sent, failure) -> {
+        var _ = offload.apply(() -> sendWhole(message, stream)).whenComplete((sent, failure) -> {
             if (failure != null) {
                 message.release();
                 stream.fail(interrupted(RpcException.of(failure)));

@@ -29,7 +29,7 @@ public sealed interface Sample {
 
         /** Returns the number of recorded values. */
         public long count() {
-            return buckets.get(buckets.size() - 1).count();
+            return buckets.getLast().count();
         }
     }
 

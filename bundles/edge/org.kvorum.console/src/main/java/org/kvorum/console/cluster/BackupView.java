@@ -82,7 +82,7 @@ public final class BackupView {
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(queries).whenComplete((all, silent) -> writer.complete(Optional.empty()));
+        var _ = CompletableFuture.allOf(queries).whenComplete((all, silent) -> writer.complete(Optional.empty()));
         return writer;
     }
 

@@ -116,7 +116,7 @@ public final class ClusterView implements AutoCloseable {
 
     private void ask(OptionalLong earlierCommit) {
         asking = true;
-        var unused = member.diagnostics()
+        var _ = member.diagnostics()
                 .statuses()
                 .whenComplete((statuses, failure) -> loop.execute(() -> {
                     asking = false;

@@ -120,7 +120,7 @@ public final class EventRecorder {
     private void catchUp() {
         if (!catchingUp) {
             catchingUp = true;
-            var unused = member.linearizableRead()
+            var _ = member.linearizableRead()
                     .whenCompleteAsync(
                             (done, failure) -> {
                                 catchingUp = false;
@@ -148,7 +148,7 @@ public final class EventRecorder {
 
     /** The console must respond while the disk does not. */
     private void sync() {
-        var unused = member.offload(Executors.callable(log::sync)).whenComplete((done, failure) -> {
+        var _ = member.offload(Executors.callable(log::sync)).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.atDebug().addKeyValue("error", failure).log("the event log was not saved");
             }

@@ -27,7 +27,7 @@ public record LeaseList(KvorumMember member) {
     public CompletableFuture<Json> list(Query query) {
         long after = query.id("after");
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
-        return visible.read(member, query, unused -> page(visible, after)).thenCompose(LeaseTimes::respond);
+        return visible.read(member, query, _ -> page(visible, after)).thenCompose(LeaseTimes::respond);
     }
 
     private LeaseTimes page(VisibleKeys visible, long after) {
@@ -68,7 +68,7 @@ public record LeaseList(KvorumMember member) {
     public CompletableFuture<Json> one(Query query) {
         long id = query.id("id");
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
-        return visible.read(member, query, unused -> details(visible, id)).thenCompose(LeaseTimes::respond);
+        return visible.read(member, query, _ -> details(visible, id)).thenCompose(LeaseTimes::respond);
     }
 
     private LeaseTimes details(VisibleKeys visible, long id) {

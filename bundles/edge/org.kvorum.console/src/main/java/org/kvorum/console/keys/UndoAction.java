@@ -143,7 +143,7 @@ public final class UndoAction implements AutoCloseable {
                 ChannelSource.of(channels.of(caller, responseBytesMax)), Credentials.NONE, Scheduler.system());
         var stop = new CompletableFuture<Void>();
         var calls = new BlockingRpc(() -> client, TIMEOUT, listener -> {
-            var unused = stop.thenRun(listener);
+            var _ = stop.thenRun(listener);
         });
         calls.cancelOnStop();
         steps.add(stop);

@@ -111,7 +111,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
                 "Type",
                 "API");
         this.joined = member.joined();
-        var unused = joined.thenRunAsync(this::releaseEarlyCalls, loop);
+        var _ = joined.thenRunAsync(this::releaseEarlyCalls, loop);
         loop.execute(this::watchLeader);
     }
 
@@ -140,7 +140,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
             } else if (method.access() == MethodAccess.CHECKED_BY_METHOD) {
                 method.handler().handle(context, request, reply);
             } else {
-                var unused = member.admit(request(mounted), context.caller(), () -> {
+                var _ = member.admit(request(mounted), context.caller(), () -> {
                             var held = new HeldReply();
                             method.handler().handle(context, request, held);
                             return held.sending;

@@ -49,7 +49,7 @@ final class HealthChecks {
             health(exchange, "RAFT NO LEADER");
         } else {
             var read = serializable ? MemberCheck.SERIALIZABLE_READ : MemberCheck.LINEARIZABLE_READ;
-            var unused = read.run(member)
+            var _ = read.run(member)
                     .thenAccept(error -> health(
                             exchange, error.map(text -> "RANGE ERROR:" + text).orElse(OK)));
         }
@@ -90,7 +90,7 @@ final class HealthChecks {
         wanted.stream()
                 .filter(check -> !excluded.contains(check.id()))
                 .forEach(check -> results.put(check.id(), check.run(member)));
-        var unused = CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
+        var _ = CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
                 .thenRun(() -> report(exchange, type, results));
     }
 

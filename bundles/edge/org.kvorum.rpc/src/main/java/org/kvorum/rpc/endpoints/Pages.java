@@ -80,7 +80,7 @@ final class Pages {
         scrapesInFlight.incrementAndGet();
         var accept = exchange.requestHeader("Accept");
         boolean gzip = exchange.acceptsGzip();
-        var unused = CompletableFuture.supplyAsync(
+        var _ = CompletableFuture.supplyAsync(
                         () -> {
                             var page = exposition.page(accept);
                             return gzip ? new Exposition.Page(page.contentType(), Gzip.compress(page.body())) : page;
@@ -120,7 +120,7 @@ final class Pages {
 
     /** Responds with the variables of Go's expvar package, as far as they are meaningful here. */
     void variables(HttpExchange exchange) {
-        var unused = CompletableFuture.supplyAsync(this::fileLimit, loop)
+        var _ = CompletableFuture.supplyAsync(this::fileLimit, loop)
                 .whenComplete(UnexpectedErrors.logged((limit, failure) -> {
                     UnexpectedErrors.log("failed to render /metrics", failure);
                     variables(exchange, failure == null ? limit : "0");

@@ -72,11 +72,10 @@ final class GatewayStream extends GatewayCall
         if (delay == null) {
             openNow();
         } else {
-            var unused =
-                    delay.whenComplete(UnexpectedErrors.logged((done, failure) -> exchange.later(Duration.ZERO, () -> {
-                        openNow();
-                        catchUp();
-                    })));
+            var _ = delay.whenComplete(UnexpectedErrors.logged((done, failure) -> exchange.later(Duration.ZERO, () -> {
+                openNow();
+                catchUp();
+            })));
         }
     }
 

@@ -257,7 +257,7 @@ public final class LeaseService extends MemberRpcService {
             var call = caller.call();
             var ttl = member.leases().renewLease(id, caller);
             running.add(new Renewal(id, revision, ttl, bytes));
-            var unused = ttl.whenComplete(UnexpectedErrors.logged((seconds, failure) -> {
+            var _ = ttl.whenComplete(UnexpectedErrors.logged((seconds, failure) -> {
                 if (bytes != 0) {
                     pipelined.release();
                 }

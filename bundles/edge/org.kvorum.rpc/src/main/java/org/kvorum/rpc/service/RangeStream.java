@@ -145,7 +145,7 @@ final class RangeStream implements RequestStream {
 
     private void take(RangeRequest request, CompletableFuture<RangeResult> result) {
         // The result may be complete already, and the event loop must not read the values.
-        var unused = result.thenCompose(read ->
+        var _ = result.thenCompose(read ->
                         member.keys().readPairs(request, context.caller(), () -> chunk(request, KvService.rows(read))))
                 .whenComplete(UnexpectedErrors.logged((sent, failure) -> {
                     if (failure != null) {
@@ -213,7 +213,7 @@ final class RangeStream implements RequestStream {
             return;
         }
         // Read this first: sending releases the pairs, and a compaction may then delete them.
-        var last = KeyValue.decode(pairs.get(pairs.size() - 1)).key();
+        var last = KeyValue.decode(pairs.getLast()).key();
         sendChunk(pairs);
         release();
         if (readBytes < chunkBytes / 2) {

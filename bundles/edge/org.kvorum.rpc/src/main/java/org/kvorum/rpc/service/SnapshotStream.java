@@ -79,7 +79,7 @@ final class SnapshotStream implements RequestStream {
             out.fail(MemberGate.ERRORS.noMemory());
             return;
         }
-        var unused = member.maintenance()
+        var _ = member.maintenance()
                 .snapshot(context.caller())
                 .whenComplete(UnexpectedErrors.logged((opened, failure) -> {
                     if (failure != null) {
@@ -136,7 +136,7 @@ final class SnapshotStream implements RequestStream {
             running = true;
             wanted = false;
         }
-        var unused = member.offload(() -> {
+        var _ = member.offload(() -> {
             readOn(source);
             return Boolean.TRUE;
         });

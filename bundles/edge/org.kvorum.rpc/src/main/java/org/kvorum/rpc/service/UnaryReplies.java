@@ -65,7 +65,7 @@ final class UnaryReplies {
             send(reply, longEncoder, encoder, repeat, result.join());
             return;
         }
-        var unused = result.whenComplete(UnexpectedErrors.logged((value, failure) -> {
+        var _ = result.whenComplete(UnexpectedErrors.logged((value, failure) -> {
             if (failure != null) {
                 reply.fail(RpcException.of(failure));
             } else {

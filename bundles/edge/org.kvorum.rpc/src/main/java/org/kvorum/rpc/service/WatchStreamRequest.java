@@ -28,7 +28,7 @@ public record WatchStreamRequest(
                 case BYTES + 1, BYTES + 2, BYTES + 3 -> {
                     if (variant != in.field()) {
                         // The last variant counts, but an earlier one must be valid too.
-                        var unused = of(variant, body, caller);
+                        var _ = of(variant, body, caller);
                         variant = in.field();
                         body = Bytes.EMPTY;
                     }

@@ -82,7 +82,7 @@ record BackupChecks(List<Reported> members, List<String> others) {
         var names = new LinkedHashMap<String, List<String>>();
         for (var member : members) {
             for (var problem : member.status().problems()) {
-                names.computeIfAbsent(problem, any -> new ArrayList<>()).add(member.name());
+                names.computeIfAbsent(problem, _ -> new ArrayList<>()).add(member.name());
             }
         }
         return names.entrySet().stream()

@@ -37,7 +37,7 @@ final class KeyChanges {
                         .forEach(each);
                 long reached = events.isEmpty()
                         ? response.getHeader().getRevision()
-                        : events.get(events.size() - 1).getKv().getModRevision();
+                        : events.getLast().getKv().getModRevision();
                 if (last <= reached) {
                     return 0;
                 }

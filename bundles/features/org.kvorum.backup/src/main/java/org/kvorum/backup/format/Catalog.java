@@ -206,7 +206,7 @@ public final class Catalog implements AutoCloseable {
         var all = new TreeMap<String, TimelineName>();
         timelines().forEach(timeline -> all.put(timeline.id(), timeline));
         for (var directory : directories) {
-            var timeline = TimelineName.ofDirectory(directory).filter(any -> !all.containsKey(directory));
+            var timeline = TimelineName.ofDirectory(directory).filter(_ -> !all.containsKey(directory));
             if (timeline.isPresent()
                     && (!snapshots(timeline.get()).isEmpty()
                             || head(timeline.get()).isPresent())) {
@@ -298,9 +298,7 @@ public final class Catalog implements AutoCloseable {
     /** Returns the last chunk of a timeline. Lists only the chunks since its newest snapshot, if there are any. */
     public Optional<ChunkName> head(TimelineName timeline) throws IOException {
         var snapshots = snapshots(timeline);
-        long from = snapshots.isEmpty()
-                ? 0
-                : snapshots.get(snapshots.size() - 1).at().index();
+        long from = snapshots.isEmpty() ? 0 : snapshots.getLast().at().index();
         var head = contents(timeline, snapshots, from).head();
         return head.isPresent() || from == 0
                 ? head
@@ -319,7 +317,7 @@ public final class Catalog implements AutoCloseable {
         var directory = timeline.logDirectory();
         for (var page = store().list(directory, "", PAGE);
                 !page.isEmpty();
-                page = store().list(directory, page.get(page.size() - 1).name(), PAGE)) {
+                page = store().list(directory, page.getLast().name(), PAGE)) {
             for (var object : page) {
                 if (!isHidden(object)) {
                     if (beforeIndex <= chunk(timeline, object).last().index()) {

@@ -44,7 +44,7 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
         var packed = new ByteArrayOutputStream(plainBytes / 4);
         ObjectCodec.pack(out -> out.write(plain.array()), keys, packed);
         var stored = packed.toByteArray();
-        var last = records.get(records.size() - 1);
+        var last = records.getLast();
         var name = new ChunkName(
                 previous.index() + 1,
                 Anchor.of(last.entry()),
@@ -94,7 +94,7 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
             in.read(plain, plain.length);
             in.finish();
             var chunk = decode(ByteBuffer.wrap(plain));
-            var last = chunk.records.get(chunk.records.size() - 1);
+            var last = chunk.records.getLast();
             if (chunk.previous.index() + 1 != name.first()
                     || !Anchor.of(last.entry()).equals(name.last())
                     || !last.position().equals(name.end())) {

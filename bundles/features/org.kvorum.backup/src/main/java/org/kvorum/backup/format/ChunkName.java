@@ -32,7 +32,7 @@ public record ChunkName(
     static Optional<ChunkName> parse(String name) {
         return ObjectNames.parse(name, ENDING, 10, field -> {
             long index = ObjectNames.number(field.get(0));
-            var unused = HexFormat.of().parseHex(field.get(9));
+            var _ = HexFormat.of().parseHex(field.get(9));
             return new ChunkName(
                     ObjectNames.number(field.get(3)),
                     new Anchor(index, ObjectNames.number(field.get(4)), ObjectNames.hex(field.get(5))),

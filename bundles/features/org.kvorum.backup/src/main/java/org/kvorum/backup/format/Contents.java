@@ -45,7 +45,7 @@ public record Contents(
 
     /** Returns the last chunk that is not corrupt. */
     public Optional<ChunkName> head() {
-        return chunks.isEmpty() ? Optional.empty() : Optional.of(chunks.get(chunks.size() - 1));
+        return chunks.isEmpty() ? Optional.empty() : Optional.of(chunks.getLast());
     }
 
     /** Returns the last position that any object names, whether it is recoverable or not. */
@@ -79,7 +79,7 @@ public record Contents(
     /** Returns the last position that the log reaches from a snapshot. */
     public Position reach(StoredSnapshot snapshot) {
         var chain = chain(snapshot.at().index());
-        return chain.isEmpty() ? snapshot.at() : chain.get(chain.size() - 1).end();
+        return chain.isEmpty() ? snapshot.at() : chain.getLast().end();
     }
 
     /** Returns the recovery windows, oldest first. */
@@ -107,7 +107,7 @@ public record Contents(
         }
         long reached = Math.min(
                 all.get(0).first() - 1,
-                newest(any -> true).map(snapshot -> snapshot.at().index()).orElse(Long.MAX_VALUE));
+                newest(_ -> true).map(snapshot -> snapshot.at().index()).orElse(Long.MAX_VALUE));
         for (var chunk : all) {
             if (reached + 1 < chunk.first()) {
                 gaps.add("the log entries " + (reached + 1) + " to " + (chunk.first() - 1) + " are missing in "

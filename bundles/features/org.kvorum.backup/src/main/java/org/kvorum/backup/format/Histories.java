@@ -29,7 +29,7 @@ public record Histories(List<TimelineName> all, Map<TimelineName, Long> ends, Ma
 
     /** Returns the timelines of a history and of its ancestors, oldest first. */
     public List<TimelineName> withAncestors(TimelineName first) {
-        var firsts = first.lineage(all, any -> true).stream()
+        var firsts = first.lineage(all, _ -> true).stream()
                 .map(each -> each.first(all))
                 .toList();
         return all.stream().filter(each -> firsts.contains(each.first(all))).toList();

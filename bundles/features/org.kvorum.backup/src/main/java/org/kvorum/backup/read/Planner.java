@@ -40,7 +40,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         var before = usable.stream().filter(at -> !isAfter(at, earlier)).toList();
         var candidates = before.isEmpty() ? usable : before;
         // A first snapshot may have the wanted revision itself; then no chunk is needed.
-        return candidates.isEmpty() ? 0 : candidates.get(candidates.size() - 1).index();
+        return candidates.isEmpty() ? 0 : candidates.getLast().index();
     }
 
     RestorePlan route(RecoveryTarget recoveryTarget) throws BackupException {
@@ -58,7 +58,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         if (recoveryTarget instanceof RecoveryTarget.Index wanted) {
             return between(lastHistory(), wanted.index(), wanted.index(), recoveryTarget);
         }
-        return latest().flatMap(last -> last.newest(any -> true)
+        return latest().flatMap(last -> last.newest(_ -> true)
                 .map(snapshot -> RestorePlan.from(last, snapshot, recoveryTarget, never -> false))
                 .filter(RestorePlan::isComplete));
     }
@@ -83,7 +83,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
 
     private List<Contents> lastHistory() {
         var histories = histories();
-        return histories.get(histories.size() - 1);
+        return histories.getLast();
     }
 
     /** Two successive positions of a history, between which the clock has passed a time. */
@@ -163,8 +163,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
                 recoveryTarget instanceof RecoveryTarget.Time time ? crossings(time.time()) : List.<Crossing>of();
         if (1 < crossings.size()) {
             return ambiguity(
-                    recoveryTarget,
-                    crossings.stream().map(each -> advice(each.history.get(each.history.size() - 1), each.before)));
+                    recoveryTarget, crossings.stream().map(each -> advice(each.history.getLast(), each.before)));
         }
         var text = new StringBuilder("the backup cannot be restored to " + text(recoveryTarget));
         latest().flatMap(Contents::end)

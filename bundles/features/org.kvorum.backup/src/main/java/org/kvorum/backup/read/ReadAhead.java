@@ -48,7 +48,7 @@ final class ReadAhead implements AutoCloseable {
             var task = new FutureTask<>(() -> reader.read(name));
             if (loops.size() < THREADS) {
                 // The task keeps its exception, so the loop cannot fail.
-                loops.add(environment.newEventLoop("kvorum-backup-fetch", unused -> {}));
+                loops.add(environment.newEventLoop("kvorum-backup-fetch", _ -> {}));
             }
             loops.get(i % THREADS).execute(task);
             ahead.add(task);

@@ -41,7 +41,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
     }
 
     Position end() {
-        return chunks.isEmpty() ? snapshot.at() : chunks.get(chunks.size() - 1).end();
+        return chunks.isEmpty() ? snapshot.at() : chunks.getLast().end();
     }
 
     /**
@@ -60,7 +60,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
                 : chunks.get(chunks.size() - 2).end();
         var candidates = new ArrayList<Position>();
         boolean passed = false;
-        var chunk = Chunk.read(means.catalog(), contents.name(), chunks.get(chunks.size() - 1), means.keys());
+        var chunk = Chunk.read(means.catalog(), contents.name(), chunks.getLast(), means.keys());
         long term = chunk.previous().term();
         for (var record : chunk.records()) {
             var at = record.position();
@@ -93,11 +93,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
                     && reached.time().isAfter(time.time())) {
                 // The chunk ends with a membership change, which was applied late.
                 requireCertain(
-                        means,
-                        time.time(),
-                        reached,
-                        term,
-                        chunk.records().get(chunk.records().size() - 1));
+                        means, time.time(), reached, term, chunk.records().getLast());
             }
             candidates.add(reached);
         }

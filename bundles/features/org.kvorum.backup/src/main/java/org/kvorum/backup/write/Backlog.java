@@ -116,7 +116,7 @@ final class Backlog {
     }
 
     private ByteBuffer room(long index, int size) {
-        if (blocks.isEmpty() || blocks.get(blocks.size() - 1).buffer.remaining() < size) {
+        if (blocks.isEmpty() || blocks.getLast().buffer.remaining() < size) {
             var block = new Block(index, ByteBuffer.allocate(Math.max(size, BLOCK_BYTES)));
             blocks.add(block);
             bytes += block.buffer.capacity();
@@ -124,12 +124,12 @@ final class Backlog {
                 bytes -= blocks.remove(0).buffer.capacity();
             }
         }
-        return blocks.get(blocks.size() - 1).buffer;
+        return blocks.getLast().buffer;
     }
 
     /** Returns the position after the last entry that is not empty; empty if the member has left out entries since. */
     synchronized Optional<Position> tip(long appliedIndex) {
-        return Optional.ofNullable(tip).filter(any -> appliedIndex < nextIndex).map(BackupEntry::position);
+        return Optional.ofNullable(tip).filter(_ -> appliedIndex < nextIndex).map(BackupEntry::position);
     }
 
     /** Returns the index of the last entry that is not empty; 0 if there is none. */

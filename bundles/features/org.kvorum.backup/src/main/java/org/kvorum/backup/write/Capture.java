@@ -178,7 +178,7 @@ final class Capture implements SnapshotContent {
     private void release(String reason) {
         if (released == null) {
             released = reason;
-            var unused = snapshot.thenAccept(SnapshotContent::close);
+            var _ = snapshot.thenAccept(SnapshotContent::close);
         }
     }
 

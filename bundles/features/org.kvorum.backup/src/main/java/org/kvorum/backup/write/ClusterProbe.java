@@ -22,7 +22,7 @@ record ClusterProbe(BackupContext context, EventLoop loop) {
             loop.schedule(INTERVAL, this::run);
             return;
         }
-        var unused = member.linearizableRead()
+        var _ = member.linearizableRead()
                 .thenComposeAsync(read -> endOfLog(), loop)
                 .thenRun(() -> context.backlog().confirm(begun))
                 .whenCompleteAsync((done, failure) -> loop.schedule(INTERVAL, this::run), loop);

@@ -94,7 +94,7 @@ record Lineage(
                         : forced && other.match == Match.SAME)
                 .reduce((older, newer) -> newer)
                 .map(other -> descend(other.name, Origin.FORKED))
-                .orElseGet(() -> new Unproven(refusal(others.get(others.size() - 1))));
+                .orElseGet(() -> new Unproven(refusal(others.getLast())));
     }
 
     private Verdict descend(TimelineName parent, Origin claimed) {
@@ -104,14 +104,14 @@ record Lineage(
                 .toList();
         long end = history.stream().mapToLong(Other::endIndex).max().orElse(-1);
         if (claimed == Origin.CONTINUED && history.stream().noneMatch(other -> other.match == Match.DIFFERENT)) {
-            var last = history.isEmpty() ? parent : history.get(history.size() - 1).name;
+            var last = history.isEmpty() ? parent : history.getLast().name;
             return obstacle(first, !history.isEmpty()).orElseGet(() -> new Admitted(claimed, last.id(), end));
         }
         // Another member has begun the successor, and this one no longer has the entries to compare.
         var successor = others.stream()
                 .filter(other -> other.match == Match.GONE && other.name.clusterId() == clusterId)
                 .filter(other -> !history.contains(other)
-                        && other.name.lineage(all, any -> true).contains(first))
+                        && other.name.lineage(all, _ -> true).contains(first))
                 .reduce((older, newer) -> newer);
         if (successor.isPresent()) {
             return descend(successor.get().name, Origin.FORKED);

@@ -63,7 +63,7 @@ final class MaintenanceScheduler {
         }
         var defect = SnapshotPolicy.defect(recent, headIndex, context.keys().fingerprint());
         var reason = defect.or(() -> SnapshotPolicy.reason(recent, context.now(), context.options()))
-                .or(() -> Optional.of("the last verification found corruption").filter(any -> verificationFailed));
+                .or(() -> Optional.of("the last verification found corruption").filter(_ -> verificationFailed));
         // An object may arrive although its call has failed, or come from another member.
         if (reason.isEmpty()) {
             context.problems().succeeded(Step.SNAPSHOT);
@@ -83,7 +83,7 @@ final class MaintenanceScheduler {
 
     private void takeSnapshot(TimelineName timeline, String reason) {
         snapshotting = true;
-        var unused = snapshotWriter
+        var _ = snapshotWriter
                 .take(timeline, reason)
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -123,7 +123,7 @@ final class MaintenanceScheduler {
 
     private void verify(TimelineName timeline) {
         verifying = true;
-        var unused = reader.verify(timeline)
+        var _ = reader.verify(timeline)
                 .thenCompose(verification -> snapshotWriter
                         .mark(
                                 verification.snapshot().name() + StoredSnapshot.verifiedAt(context.now()),
@@ -155,7 +155,7 @@ final class MaintenanceScheduler {
         if (failure instanceof CorruptObjectException corruption) {
             verificationFailed = true;
             if (corruption.isCorruptSnapshot()) {
-                var unused = snapshotWriter
+                var _ = snapshotWriter
                         .mark(corruption.object() + StoredSnapshot.EXCLUDED, ErrorText.of(corruption))
                         .exceptionally(refusal -> {
                             context.problems()

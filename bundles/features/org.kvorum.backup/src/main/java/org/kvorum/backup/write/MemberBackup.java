@@ -226,7 +226,7 @@ public final class MemberBackup implements MemberExtension {
                 recent.map(contents -> contents.name().id()).orElse(""),
                 shipper().filter(Shipper::isWriting).isPresent(),
                 Duration.ofNanos(lag),
-                recent.flatMap(contents -> contents.newest(any -> true))
+                recent.flatMap(contents -> contents.newest(_ -> true))
                         .map(snapshot -> snapshot.name().made()),
                 recent.flatMap(contents -> MaintenanceScheduler.lastVerification(contents, clock.instant())),
                 found,

@@ -245,7 +245,7 @@ final class OwnTimeline {
                 .filter(all::contains)
                 .map(recorded -> recorded.first(all))
                 .filter(fork -> timeline.id().compareTo(fork.id()) < 0)
-                .filter(fork -> fork.lineage(all, any -> true).contains(timeline.first(all)))
+                .filter(fork -> fork.lineage(all, _ -> true).contains(timeline.first(all)))
                 .isPresent();
     }
 
@@ -267,7 +267,7 @@ final class OwnTimeline {
         var timeline = known.name();
         var snapshots = catalog.snapshots(timeline);
         long snapshotIndex = new Contents(timeline, snapshots, List.of(), List.of())
-                .newest(any -> true)
+                .newest(_ -> true)
                 .map(snapshot -> snapshot.at().index())
                 .orElse(head.index());
         boolean whole = thorough || !snapshots.equals(known.snapshots());

@@ -104,7 +104,7 @@ final class Shipper {
     /** Begins the work; any thread. Blocks to read one small file. */
     void start() {
         if (expectsNewTimeline()) {
-            var unused = context.member().joined().thenRun(() -> {
+            var _ = context.member().joined().thenRun(() -> {
                 if (timeline.recent().isEmpty()) {
                     snapshotWriter.captureEarly();
                 }
@@ -124,7 +124,7 @@ final class Shipper {
 
     private void tick() {
         // The clock must be read to notice a step.
-        var unused = context.now();
+        var _ = context.now();
         boolean more = polling.mayTry() && step(false);
         loop.schedule(more ? Duration.ZERO : Duration.ofNanos(polling.tickNanos()), this::tick);
     }
@@ -218,7 +218,7 @@ final class Shipper {
         enter(phase.state.next(facts), writer, poll);
         if (phase.state == ShipperState.WRITING && poll.seemsReplaced() && !backlog.hasUnsaved()) {
             // An entry that changes nothing shows a restore, and the copy, that this idle cluster still runs.
-            var unused = context.proposeNoOp();
+            var _ = context.proposeNoOp();
         }
         if (phase.state == ShipperState.WRITING) {
             noteMerged(poll.rivals());

@@ -32,7 +32,7 @@ final class SnapshotPolicy {
      * @param recipients the fingerprint of the member's recipients
      */
     static Optional<String> defect(Contents recent, long headIndex, String recipients) {
-        var snapshot = recent.newest(any -> true).orElse(null);
+        var snapshot = recent.newest(_ -> true).orElse(null);
         if (snapshot == null) {
             return Optional.of("the timeline has no usable snapshot");
         }
@@ -66,7 +66,7 @@ final class SnapshotPolicy {
 
     /** Returns the reason to renew the snapshot of a timeline without a {@link #defect}; empty if none is due. */
     static Optional<String> reason(Contents recent, Instant now, BackupOptions options) {
-        var snapshot = recent.newest(any -> true).orElseThrow();
+        var snapshot = recent.newest(_ -> true).orElseThrow();
         var chain = recent.chain(snapshot.at().index());
         long logBytes = chain.stream().mapToLong(ChunkName::plainBytes).sum();
         if (Math.max(options.snapshotLogBytes(), snapshot.name().plainBytes()) <= logBytes) {
@@ -82,7 +82,7 @@ final class SnapshotPolicy {
 
     /** Returns whether the newest snapshot does not lead to the end of the timeline. */
     static boolean hasGap(Contents recent) {
-        return recent.newest(any -> true)
+        return recent.newest(_ -> true)
                 .filter(snapshot -> recent.reach(snapshot).index()
                         < recent.end().orElseThrow().index())
                 .isPresent();

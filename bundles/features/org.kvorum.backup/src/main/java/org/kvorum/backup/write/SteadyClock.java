@@ -71,7 +71,7 @@ final class SteadyClock implements InstantSource {
      * @param afterStart how long, if it has never accepted a step
      */
     synchronized boolean isSteady(Duration afterStart, Duration afterStep) {
-        long unused = millis();
+        long _ = millis();
         return !holding && (stepped ? afterStep : afterStart).toNanos() <= ticker.nanos() - steadyNanos;
     }
 }

@@ -47,7 +47,7 @@ public final class EtcdDiscovery implements Discovery {
             long id = request.memberId(keys.token());
             var client = RegistryClient.of(settings);
             var search = new RegistrySearch(request, client.services(), keys, id, backoffUnit).begin();
-            var unused = search.whenComplete((cluster, failure) -> client.close());
+            var _ = search.whenComplete((cluster, failure) -> client.close());
             return search;
         } catch (DiscoveryException e) {
             return CompletableFuture.failedFuture(e);

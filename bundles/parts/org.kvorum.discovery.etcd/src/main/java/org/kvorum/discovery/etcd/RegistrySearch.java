@@ -66,8 +66,8 @@ final class RegistrySearch {
 
     private void attempt() {
         if (!result.isDone()) {
-            var unused = read().thenCompose(registry -> enter())
-                    .thenCompose(none -> awaitOthers())
+            var _ = read().thenCompose(registry -> enter())
+                    .thenCompose(_ -> awaitOthers())
                     .whenComplete((members, failure) -> {
                         if (failure == null) {
                             LOG.atInfo()

@@ -123,7 +123,7 @@ final class SystemDisk implements Disk {
         synchronized (locks) {
             // Use a handle that could not be closed. Otherwise each reading of a locked file would cost a descriptor.
             var handles = locks.get(identity);
-            var kept = handles == null || handles.size() == 1 ? null : handles.remove(handles.size() - 1);
+            var kept = handles == null || handles.size() == 1 ? null : handles.removeLast();
             if (kept != null && kept.isOpen()) {
                 return new ChannelFile(this, identity, kept);
             }

@@ -21,7 +21,7 @@ record FileScrub(Database database) {
     ScrubResult step(Bytes from, long bytesMax) throws RocksDBException {
         if (from.isEmpty()) {
             var files = files();
-            return new ScrubResult(0, files.isEmpty() ? Bytes.EMPTY : position(0, number(files.get(files.size() - 1))));
+            return new ScrubResult(0, files.isEmpty() ? Bytes.EMPTY : position(0, number(files.getLast())));
         }
         database.rocks().disableFileDeletions();
         try {

@@ -55,9 +55,7 @@ final class AppendEncoder implements StreamEncoder {
 
     static long lastIndex(Message.Append append) {
         var entries = append.entries();
-        return entries.isEmpty()
-                ? append.previousIndex()
-                : entries.get(entries.size() - 1).index();
+        return entries.isEmpty() ? append.previousIndex() : entries.getLast().index();
     }
 
     /** Copies the data directly from the memory of the log to the buffer. */

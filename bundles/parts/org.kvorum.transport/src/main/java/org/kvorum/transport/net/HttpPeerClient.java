@@ -319,42 +319,41 @@ public final class HttpPeerClient implements PeerClient {
             response.completeExceptionally(new PeerUnavailableException(String.valueOf(e.getMessage())));
             return;
         }
-        var unused = requests.send(url, request.get(), timeout)
-                .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
-                    var reason = failure == null ? "" : PeerErrors.text(url, failure);
-                    if (failure == null) {
-                        try {
-                            response.complete(read.apply(reply));
-                            return;
-                        } catch (PeerUnavailableException
-                                | JsonParseException
-                                | IllegalStateException
-                                | UnsupportedOperationException
-                                | ClassCastException
-                                | NumberFormatException
-                                | DateTimeException
-                                | NullPointerException
-                                | WireFormatException e) {
-                            reason = String.valueOf(e.getMessage());
-                        }
-                    }
-                    var kind = unknown
-                            ? PeerUnavailableException.Kind.UNKNOWN
-                            : failure == null ? kindOf(reply) : PeerErrors.kind(failure);
-                    if (next + 1 < urls.size()) {
-                        askNext(
-                                urls,
-                                next + 1,
-                                kind == PeerUnavailableException.Kind.UNKNOWN,
-                                timeout,
-                                request,
-                                read,
-                                response);
-                    } else {
-                        response.completeExceptionally(
-                                new PeerUnavailableException("no response from " + url.text() + ": " + reason, kind));
-                    }
-                }));
+        var _ = requests.send(url, request.get(), timeout).whenComplete(UnexpectedErrors.logged((reply, failure) -> {
+            var reason = failure == null ? "" : PeerErrors.text(url, failure);
+            if (failure == null) {
+                try {
+                    response.complete(read.apply(reply));
+                    return;
+                } catch (PeerUnavailableException
+                        | JsonParseException
+                        | IllegalStateException
+                        | UnsupportedOperationException
+                        | ClassCastException
+                        | NumberFormatException
+                        | DateTimeException
+                        | NullPointerException
+                        | WireFormatException e) {
+                    reason = String.valueOf(e.getMessage());
+                }
+            }
+            var kind = unknown
+                    ? PeerUnavailableException.Kind.UNKNOWN
+                    : failure == null ? kindOf(reply) : PeerErrors.kind(failure);
+            if (next + 1 < urls.size()) {
+                askNext(
+                        urls,
+                        next + 1,
+                        kind == PeerUnavailableException.Kind.UNKNOWN,
+                        timeout,
+                        request,
+                        read,
+                        response);
+            } else {
+                response.completeExceptionally(
+                        new PeerUnavailableException("no response from " + url.text() + ": " + reason, kind));
+            }
+        }));
     }
 
     /** A proxy responds with 404, 502 or 503 if it cannot reach the member. A member's own 503 asks for a retry. */

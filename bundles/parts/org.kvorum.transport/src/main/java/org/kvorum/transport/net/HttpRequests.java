@@ -107,7 +107,7 @@ public final class HttpRequests {
 
     /** Keeps a connection for the next request. One that is still in its handshake is taken last. */
     private void keep(Pool pool, Channel channel, boolean used) {
-        var kept = idle.computeIfAbsent(pool, any -> new ArrayDeque<>());
+        var kept = idle.computeIfAbsent(pool, _ -> new ArrayDeque<>());
         if (closed || IDLE_MAX <= kept.size()) {
             channel.close();
         } else if (used) {

@@ -74,7 +74,7 @@ final class OffLoopResolver extends AddressResolverGroup<InetSocketAddress> {
             var address = NetUtil.createByteArrayFromIpAddressString(host);
             if (address == null) {
                 // A loop that has ended rejects the result.
-                var unused = lookUp(host)
+                var _ = lookUp(host)
                         .whenCompleteAsync(
                                 (found, failure) -> {
                                     if (failure == null) {

@@ -42,8 +42,8 @@ public final class PeerSecurity implements AutoCloseable {
         this.settings = settings;
         this.clock = clock;
         if (!secureUrls().isEmpty()) {
-            var unused = server();
-            var unusedToo = client();
+            var _ = server();
+            var _ = client();
         }
     }
 

@@ -119,7 +119,7 @@ public final class Peer {
         if (message instanceof Message.TimeoutNow) {
             // A leader repeats it on a faulty link, where the stream may wait seconds for a retransmission.
             if (message.term() == timeoutNowTerm) {
-                var unused = pipeline.offer(message);
+                var _ = pipeline.offer(message);
             }
             timeoutNowTerm = message.term();
         }

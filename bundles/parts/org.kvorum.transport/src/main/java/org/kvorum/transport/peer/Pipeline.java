@@ -79,7 +79,7 @@ final class Pipeline {
         local.headers().stamp(request.headers());
         request.headers().set(PeerHeaders.BOUND_PROPOSALS, "1");
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");
-        var unused = local.requests()
+        var _ = local.requests()
                 .send(url, request, local.options().readTimeout())
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
                     inFlight--;

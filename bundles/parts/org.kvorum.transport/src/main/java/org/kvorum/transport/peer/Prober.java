@@ -75,7 +75,7 @@ final class Prober {
         local.headers().stamp(request.headers());
         var url = urls.inUse();
         var activeSince = activity.sinceNanos();
-        var unused = local.requests()
+        var _ = local.requests()
                 .send(url, request, local.options().readTimeout())
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
                     asking = false;

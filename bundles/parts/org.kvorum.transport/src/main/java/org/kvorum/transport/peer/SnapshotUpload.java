@@ -119,7 +119,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
     private void askSoon(String failure) {
         urls.failed(url);
         url = urls.inUse();
-        var unused = UnexpectedErrors.watched(
+        var _ = UnexpectedErrors.watched(
                 local.loop().executor().schedule(() -> ask(failure), PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
@@ -132,7 +132,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
         local.headers().stamp(query.headers());
         ResumeMessage.setTransfer(query.headers(), content.id());
         var timeout = local.options().readTimeout();
-        var unused = local.requests().send(url, query, timeout).whenComplete(UnexpectedErrors.logged((reply, error) -> {
+        var _ = local.requests().send(url, query, timeout).whenComplete(UnexpectedErrors.logged((reply, error) -> {
             if (error == null) {
                 ResumeMessage.offset(reply.headers())
                         .filter(offset -> offset <= content.sizeBytes())

@@ -99,7 +99,7 @@ public record Admission(
      */
     private static <T> CompletableFuture<T> after(CompletableFuture<T> response, RequestPolicy.Completion step) {
         var later = new CompletableFuture<T>();
-        var unused = response.whenComplete(step::end).whenComplete((result, failure) -> {
+        var _ = response.whenComplete(step::end).whenComplete((result, failure) -> {
             if (failure == null) {
                 later.complete(result);
             } else {

@@ -55,7 +55,7 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
             var request =
                     new AdmissionRequest(ApiMethod.WATCH, List.of(KeyAccess.read(keys)), () -> RequestText.of(keys));
             // The admission decides immediately, so the order of the requests stays.
-            var unused = watches.admission
+            var _ = watches.admission
                     .run(request, create.caller(), false, caller -> {
                         if (caller.kind() != Caller.Kind.PROCESS) {
                             count.add(watches.policy, caller);

@@ -198,7 +198,7 @@ public final class Applier {
     private void applyAll() {
         if (engineIsBehind()) {
             // The engine is slower than the log: wait for it, or the heap fills up.
-            var unused = backend.commit().whenComplete((done, failure) -> loop.execute(this::applyAll));
+            var _ = backend.commit().whenComplete((done, failure) -> loop.execute(this::applyAll));
             return;
         }
         // Clear before reading the queue: later work is either seen below or schedules the next run.

@@ -66,7 +66,7 @@ public final class RequestTimes {
 
     /** Times a read, including the time that it waits for the applied index. */
     public <T> CompletableFuture<T> read(Command request, long begunNanos, CompletableFuture<T> reply) {
-        var unused = reply.whenComplete((result, failure) -> {
+        var _ = reply.whenComplete((result, failure) -> {
             long nanos = ticker.nanos() - begunNanos;
             boolean range = request instanceof RangeRequest;
             boolean success = failure == null && (!range || result instanceof RangeResult.Rows);

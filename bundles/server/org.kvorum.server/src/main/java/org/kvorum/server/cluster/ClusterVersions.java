@@ -80,7 +80,7 @@ public final class ClusterVersions {
             return;
         }
         asking = true;
-        var unused = versions.ask()
+        var _ = versions.ask()
                 .whenComplete((answers, failure) -> loop.execute(() -> {
                     if (failure == null && leading.getAsBoolean()) {
                         decide(current(), target(), answers).ifPresentOrElse(this::set, () -> asking = false);
@@ -91,7 +91,7 @@ public final class ClusterVersions {
     }
 
     private void set(ReleaseVersion version) {
-        var unused = propose.apply(new ClusterVersionSet(version.toString()))
+        var _ = propose.apply(new ClusterVersionSet(version.toString()))
                 .whenComplete((done, failure) -> loop.execute(() -> {
                     asking = false;
                     if (failure != null) {

@@ -131,7 +131,7 @@ public final class CorruptionChecks {
                 return;
             }
             var checked = own.leading().getAsBoolean() ? check.get() : CompletableFuture.<Void>completedFuture(null);
-            var unused = checked.whenComplete((done, failure) -> {
+            var _ = checked.whenComplete((done, failure) -> {
                 if (failure != null) {
                     log.atWarn().addKeyValue("error", failure).log("failed to check the hashes of members");
                 }

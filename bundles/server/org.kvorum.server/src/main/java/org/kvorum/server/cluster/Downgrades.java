@@ -104,12 +104,12 @@ public record Downgrades(
             }
             var target = ReleaseVersion.parse(membership.downgradeTarget());
             if (target.isPresent() && leading.getAsBoolean()) {
-                var unused = versions.ask().thenAccept(members -> {
+                var _ = versions.ask().thenAccept(members -> {
                     if (members.stream().allMatch(target::equals)) {
                         LOG.atInfo()
                                 .addKeyValue("cluster-version", target.get().brief())
                                 .log("the cluster has been downgraded");
-                        var unused2 = cancel();
+                        var _ = cancel();
                     }
                 });
             }

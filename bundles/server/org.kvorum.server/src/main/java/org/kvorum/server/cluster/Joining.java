@@ -131,7 +131,7 @@ public final class Joining {
             return;
         }
         int attempt = attempts.incrementAndGet();
-        var unused = publication.get().whenComplete((done, error) -> {
+        var _ = publication.get().whenComplete((done, error) -> {
             if (error == null) {
                 describe(LOG.atInfo()).log("published local member to cluster through raft");
                 awaitVersion();

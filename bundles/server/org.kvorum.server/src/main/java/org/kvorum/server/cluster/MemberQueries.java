@@ -76,7 +76,7 @@ public final class MemberQueries {
                 response.completeExceptionally(new RequestException(ErrorCode.UNREACHABLE));
             }
         });
-        var unused = client.get()
+        var _ = client.get()
                 .respond(receiver.get().peerUrls(), new PeerQuery(memberId, topic, ticket), timeout)
                 .whenComplete((text, failure) -> {
                     timer.cancel();

@@ -135,7 +135,7 @@ public final class Promotion {
                 return;
             }
             if (view.leader.getAsLong() == view.memberId && view.committed.getAsLong() != 0) {
-                var unused = view.status.get().thenAccept(this::promoteCaughtUp);
+                var _ = view.status.get().thenAccept(this::promoteCaughtUp);
             }
             promoteAutomatically(over);
         });
@@ -152,7 +152,7 @@ public final class Promotion {
                 LOG.atInfo()
                         .addKeyValue("member-id", Long.toHexString(member.id()))
                         .log("promoting a learner that has caught up");
-                var unused = reconfiguration.promote(member.id()).whenComplete((change, failure) -> {
+                var _ = reconfiguration.promote(member.id()).whenComplete((change, failure) -> {
                     if (failure != null) {
                         LOG.atWarn()
                                 .addKeyValue("member-id", Long.toHexString(member.id()))
@@ -229,7 +229,7 @@ public final class Promotion {
         }
 
         void begin() {
-            var unused = promoteHere(id).whenComplete((change, failure) -> {
+            var _ = promoteHere(id).whenComplete((change, failure) -> {
                 if (failure == null) {
                     respond(change);
                 } else if (errorOf(failure) != ErrorCode.NOT_LEADER) {
@@ -252,7 +252,7 @@ public final class Promotion {
                 again(ErrorCode.NO_LEADER);
             } else {
                 var left = Duration.ofNanos(Math.max(1, deadlineNanos - ticker.nanos()));
-                var unused = client.get().promote(urls, id, token, left).whenComplete(this::answered);
+                var _ = client.get().promote(urls, id, token, left).whenComplete(this::answered);
             }
         }
 
@@ -284,7 +284,7 @@ public final class Promotion {
         }
 
         private void awaitVoter(MemberChange change) {
-            var unused = client.get()
+            var _ = client.get()
                     .members(peerUrls(change.member()), APPLIED_TIMEOUT)
                     .whenComplete((known, failure) -> {
                         if (failure != null

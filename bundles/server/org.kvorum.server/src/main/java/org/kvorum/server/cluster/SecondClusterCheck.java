@@ -67,7 +67,7 @@ public final class SecondClusterCheck {
         var loop = runtime.loops().raft();
         // After the own read, this member has applied its member list, and knows all members that the caller can have
         // listed in the same history.
-        var unused = PeerObservation.ask(peers.client(), call.urls(), TIMEOUT, true)
+        var _ = PeerObservation.ask(peers.client(), call.urls(), TIMEOUT, true)
                 .thenCompose(peer -> linearizableRead.get().thenApply(read -> peer))
                 .whenComplete((peer, failure) -> loop.execute(() -> {
                     loop.schedule(CALLER_INTERVAL, () -> callers.remove(call.urls()));

@@ -178,7 +178,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     /** Registers the member when it is ready. Called under {@code lock}. */
     private void follow(MemberStart start) {
         started = start;
-        var unused = start.ready().whenComplete((member, failure) -> {
+        var _ = start.ready().whenComplete((member, failure) -> {
             if (failure == null) {
                 watchdog.execute(() -> register(start, member));
             } else {

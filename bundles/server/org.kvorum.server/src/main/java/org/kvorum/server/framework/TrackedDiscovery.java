@@ -51,7 +51,7 @@ final class TrackedDiscovery extends ServiceTracker<Discovery, Discovery> {
     /** Begins the search; see {@link Discovery#discover}. */
     CompletableFuture<DiscoveredCluster> begin() {
         open();
-        var unused = result.whenComplete((cluster, failure) -> close());
+        var _ = result.whenComplete((cluster, failure) -> close());
         return result;
     }
 
@@ -85,7 +85,7 @@ final class TrackedDiscovery extends ServiceTracker<Discovery, Discovery> {
         if (result.isDone() || !present.containsKey(reference)) {
             queryAnother(query);
         } else {
-            var unused = query.response().whenComplete(this::completed);
+            var _ = query.response().whenComplete(this::completed);
         }
     }
 

@@ -152,7 +152,7 @@ public final class HealthTracker {
         if (runtime.lifecycle().isClosed()) {
             return;
         }
-        var unused = isBusy();
+        var _ = isBusy();
         schedule();
         var members = source.membership().members();
         var raft = source.consensus().statusOnLoop();
@@ -203,7 +203,7 @@ public final class HealthTracker {
     private void send(MemberInfo member, Peer peer, LinkProbes.Probe probe, MemberHealth own) {
         long sentNanos = runtime.ticker().nanos();
         int url = peer.url % member.peerUrls().size();
-        var unused = source.client()
+        var _ = source.client()
                 .get()
                 .probe(member.peerUrls().get(url), own, probe.paddingBytes(), probeTimeout)
                 .whenComplete((response, failure) -> loop.execute(() -> {

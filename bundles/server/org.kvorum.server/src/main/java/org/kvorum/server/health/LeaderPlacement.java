@@ -85,7 +85,7 @@ public final class LeaderPlacement {
     }
 
     private void syncEvents() {
-        var unused = runtime.offload(() -> {
+        var _ = runtime.offload(() -> {
             events.sync();
             started = true;
             return true;

@@ -223,7 +223,7 @@ public final class LeaderLeases {
         void ask() {
             long asked = cluster.leader().getAsLong();
             if (asked == cluster.memberId()) {
-                var unused = askHere.get().whenComplete(this::answered);
+                var _ = askHere.get().whenComplete(this::answered);
                 return;
             }
             var urls =
@@ -231,7 +231,7 @@ public final class LeaderLeases {
             if (urls.isEmpty()) {
                 again(ErrorCode.NO_LEADER);
             } else {
-                var unused = askLeader.apply(forwarderTo(urls)).whenComplete(this::answered);
+                var _ = askLeader.apply(forwarderTo(urls)).whenComplete(this::answered);
             }
         }
 

@@ -41,7 +41,7 @@ public final class LeaseClock implements Ticker {
      */
     synchronized void worked(long nanos) {
         // Count the time that was lost until now, before the limit moves.
-        var unused = nanos();
+        var _ = nanos();
         limitNanos = nanos + SLACK.toNanos();
     }
 }

@@ -110,7 +110,7 @@ public final class LeaseExpiry {
             return;
         }
         proving = true;
-        var unused = log.linearizable().whenComplete((done, failure) -> {
+        var _ = log.linearizable().whenComplete((done, failure) -> {
             if (failure == null) {
                 clock.worked(begun);
             }

@@ -87,7 +87,7 @@ final class LeaseForwarder {
         change(() -> {
             queue.add(request);
             unanswered.add(request);
-            var unused = response.whenComplete((reply, failure) -> unanswered.remove(request));
+            var _ = response.whenComplete((reply, failure) -> unanswered.remove(request));
         });
         return response;
     }
@@ -122,8 +122,7 @@ final class LeaseForwarder {
         if (!batch.isEmpty()) {
             batchesSent++;
             long sentNanos = pacer.sent();
-            var unused = client.renewLeases(
-                            urls, batch.stream().map(Request::id).toList(), TIMEOUT)
+            var _ = client.renewLeases(urls, batch.stream().map(Request::id).toList(), TIMEOUT)
                     .whenComplete((ttls, failure) -> change(() -> {
                         batchesSent--;
                         if (failure == null) {
@@ -136,7 +135,7 @@ final class LeaseForwarder {
         }
         for (var request : take(singles, SINGLES_MAX - singlesSent)) {
             singlesSent++;
-            var unused = request.single()
+            var _ = request.single()
                     .get()
                     .whenComplete((reply, failure) -> change(() -> {
                         singlesSent--;

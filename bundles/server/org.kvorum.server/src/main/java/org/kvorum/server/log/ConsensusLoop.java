@@ -193,7 +193,7 @@ public final class ConsensusLoop {
     public void proposeAsLeader(long term, Bytes data) {
         execute(() -> {
             if (raft.softState().role() == RaftRole.LEADER && raft.hardState().term() == term) {
-                var unused = raft.propose(List.of(data));
+                var _ = raft.propose(List.of(data));
             }
         });
     }

@@ -203,7 +203,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
                 /* anyVersion= */ false,
                 (backend, commits, log) -> {
                     sizes.accept(new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes()));
-                    var done = backend.defragment().handle((none, failure) -> Optional.ofNullable(failure));
+                    var done = backend.defragment().handle((_, failure) -> Optional.ofNullable(failure));
                     commits.drain();
                     var failure = done.join().map(Futures::unwrap);
                     if (failure.isPresent()) {
@@ -255,6 +255,6 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public void requireRestorable(MemberSettings member) throws IOException {
-        var unused = new NewMember(parts, member);
+        var _ = new NewMember(parts, member);
     }
 }

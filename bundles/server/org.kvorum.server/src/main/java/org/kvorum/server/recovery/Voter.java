@@ -210,7 +210,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
                                 .ifPresent(removal -> removed(removal.nodeId())));
             }
         }
-        consensus.applied(committed.get(committed.size() - 1).index());
+        consensus.applied(committed.getLast().index());
         if (bytesLeft < 0) {
             failure.accept(
                     new IOException("the entries since the last snapshot are larger than a quarter of the heap"));

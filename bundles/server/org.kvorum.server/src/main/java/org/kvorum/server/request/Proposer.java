@@ -58,7 +58,7 @@ public record Proposer(
         }
         long begunNanos = times.now();
         var future = proposals.register(requestId);
-        var unused = future.whenComplete((result, failure) -> {
+        var _ = future.whenComplete((result, failure) -> {
             times.written(command, begunNanos, failure == null);
             proposed.release(size);
             if (span != null) {

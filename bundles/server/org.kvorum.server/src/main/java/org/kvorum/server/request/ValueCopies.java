@@ -50,7 +50,7 @@ final class ValueCopies {
             long valueBytesMax,
             Function<Command, CompletableFuture<ApplyResult>> proposal) {
         if (command instanceof TxnRequest txn && 0 < sum(txn, put -> 1)) {
-            return catchUp.get().thenCompose(unused -> reserve(txn, store, memory, valueBytesMax, proposal));
+            return catchUp.get().thenCompose(_ -> reserve(txn, store, memory, valueBytesMax, proposal));
         }
         return proposal.apply(command);
     }

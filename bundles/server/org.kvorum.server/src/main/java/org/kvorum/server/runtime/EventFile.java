@@ -122,7 +122,7 @@ public final class EventFile implements EventLog {
         }
         var time = Instant.parse(fields[0]);
         // fails for a time that the status message cannot hold
-        var unused = time.toEpochMilli();
+        var _ = time.toEpochMilli();
         return new MemberEvent(time, fields[2], fields[3], fields[4], fields[1].equals("warn"));
     }
 

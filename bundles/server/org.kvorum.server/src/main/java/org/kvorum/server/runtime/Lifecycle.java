@@ -74,7 +74,7 @@ public final class Lifecycle {
         }
         long number = requests.incrementAndGet();
         pending.put(number, response);
-        var unused = response.whenComplete((value, error) -> pending.remove(number));
+        var _ = response.whenComplete((value, error) -> pending.remove(number));
         // Read this after adding the response: either failPending() sees the response or we see the end. Do not
         // reorder.
         if (ended) {

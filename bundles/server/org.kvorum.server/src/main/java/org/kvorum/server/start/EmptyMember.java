@@ -101,7 +101,7 @@ public final class EmptyMember implements RecoveringPeerHandler, AutoCloseable {
                 .filter(member -> !isOwn(member))
                 .map(this::ask)
                 .toList();
-        var unused = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(
                         () -> decide(
                                         initial,
@@ -237,7 +237,7 @@ public final class EmptyMember implements RecoveringPeerHandler, AutoCloseable {
     private static void warnOfFailure(Response response) {
         if (response.failure() != null) {
             var urls = response.member().peerUrls();
-            var url = urls.get(urls.size() - 1);
+            var url = urls.getLast();
             var reason = String.valueOf(response.failure().getMessage()).replace("no response from " + url + ": ", "");
             LOG.atWarn()
                     .addKeyValue("address", url + "/members")

@@ -65,7 +65,7 @@ public record MemberData(
             for (long next = log.firstIndex(); next <= upTo; ) {
                 var piece = next < log.firstInMemory() ? wal.read(next) : log.entries(next, upTo + 1, Long.MAX_VALUE);
                 piece.stream().limit(upTo + 1 - next).forEach(consumer);
-                next = piece.get(piece.size() - 1).index() + 1;
+                next = piece.getLast().index() + 1;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

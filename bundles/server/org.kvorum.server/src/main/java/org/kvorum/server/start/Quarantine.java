@@ -148,7 +148,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
     private ByteBuffer head(Path path) throws IOException {
         var head = ByteBuffer.allocate(8192);
         try (var file = disk().openForReading(path)) {
-            var unused = file.read(head, 0);
+            var _ = file.read(head, 0);
         }
         return head.flip();
     }

@@ -112,7 +112,7 @@ public final class AutoCompactor {
             settledAction.run();
             return;
         }
-        var unused = compact.apply(target).whenComplete((done, failure) -> {
+        var _ = compact.apply(target).whenComplete((done, failure) -> {
             boolean settled = failure == null
                     || (failure.getCause() instanceof RequestException refused
                             && refused.error() == ErrorCode.COMPACTED)

@@ -139,8 +139,7 @@ public record BackendSnapshot(Disk disk, Path directory) {
         var snapshots = disk.list(directory).stream()
                 .filter(BackendSnapshot::isSnapshot)
                 .toList();
-        return new SnapshotScrub(
-                snapshots.isEmpty() ? -1 : HexFormat.fromHexDigitsToLong(snapshots.get(snapshots.size() - 1), 0, 16));
+        return new SnapshotScrub(snapshots.isEmpty() ? -1 : HexFormat.fromHexDigitsToLong(snapshots.getLast(), 0, 16));
     }
 
     private final class SnapshotScrub implements ScrubPass {

@@ -61,7 +61,7 @@ public record Defragmentation(Backend backend, Path directory, Ticker ticker, At
                     .addKeyValue("threshold-bytes", thresholdBytes)
                     .log("Skipping defragmentation");
         } else {
-            var unused = run();
+            var _ = run();
         }
     }
 }

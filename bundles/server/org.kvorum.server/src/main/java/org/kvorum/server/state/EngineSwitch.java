@@ -310,7 +310,7 @@ public final class EngineSwitch {
                 .log("switched the storage engine");
         loops.apply().schedule(LEAVING_TIMEOUT, () -> begun.result.complete(null));
         // Older stores, which snapshots have replaced, may also still have readers.
-        var unused = CompletableFuture.allOf(migration.left(), replaced)
+        var _ = CompletableFuture.allOf(migration.left(), replaced)
                 .thenRun(() -> loops.blocking().execute(() -> {
                     delete(old);
                     settle(files.stores());
@@ -324,7 +324,7 @@ public final class EngineSwitch {
 
     /** Runs the next task on the apply loop after the step has completed, or fails the switch. */
     private void then(CompletableFuture<Void> step, Run begun, EngineStores target, Runnable next) {
-        var unused = step.whenComplete((done, error) -> loops.apply().execute(() -> {
+        var _ = step.whenComplete((done, error) -> loops.apply().execute(() -> {
             if (!isRunning(begun)) {
                 return;
             }

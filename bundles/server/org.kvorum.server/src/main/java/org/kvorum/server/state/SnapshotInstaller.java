@@ -138,7 +138,7 @@ public final class SnapshotInstaller {
             state.auth().restore();
             accessChanged.run();
             state.lessor().restore();
-            var unused = closed.thenRun(() -> {
+            var _ = closed.thenRun(() -> {
                 loops.blocking().execute(() -> cleanUp(snapshot));
                 gone.complete(null);
             });

@@ -109,7 +109,7 @@ public final class Snapshots {
         bytes += appliedBytes;
         applied = new Snapshot(index, term, ConfState.EMPTY, Bytes.EMPTY);
         if (!busy && isDue(index)) {
-            var unused = take();
+            var _ = take();
         }
     }
 
@@ -140,7 +140,7 @@ public final class Snapshots {
         var taken = new CompletableFuture<Void>();
         var committed = files.needCommit() ? backend.commit() : CompletableFuture.<Void>completedFuture(null);
         var pictured = files.needSnapshot() ? saveSnapshot(index) : CompletableFuture.<Void>completedFuture(null);
-        var unused = CompletableFuture.allOf(committed, pictured).whenComplete((done, error) -> {
+        var _ = CompletableFuture.allOf(committed, pictured).whenComplete((done, error) -> {
             if (error == null && known) {
                 loops.apply().execute(() -> over(taken, null));
             } else if (error == null) {
@@ -195,7 +195,7 @@ public final class Snapshots {
         var next = wanted;
         wanted = null;
         if (next != null) {
-            var unused = take().whenComplete((done, failed) -> Futures.complete(next, null, failed));
+            var _ = take().whenComplete((done, failed) -> Futures.complete(next, null, failed));
         }
         Futures.complete(taken, null, error);
     }

@@ -111,7 +111,7 @@ public final class StorageVersion {
         if (snapshotDue) {
             snapshotDue = false;
             var from = fallenFrom;
-            var unused = snapshot.get().whenComplete((done, failure) -> {
+            var _ = snapshot.get().whenComplete((done, failure) -> {
                 if (failure != null) {
                     snapshotDue = true;
                 } else if (fallenFrom.equals(from)) {

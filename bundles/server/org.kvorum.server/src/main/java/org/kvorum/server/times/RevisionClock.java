@@ -161,7 +161,7 @@ public final class RevisionClock {
     /** After a failure, the next check tries again. */
     private void await(CompletableFuture<Void> caughtUp) {
         catchingUp = true;
-        var unused = caughtUp.whenComplete((done, failure) -> loop.execute(() -> {
+        var _ = caughtUp.whenComplete((done, failure) -> loop.execute(() -> {
             catchingUp = false;
             if (behind && failure == null) {
                 table.caughtUp(micros());

@@ -40,7 +40,7 @@ final class TimeTable {
         spans.addAll(saved.spans());
         gaps.clear();
         gaps.addAll(saved.gaps());
-        currentMicros = gaps.isEmpty() ? 0 : gaps.remove(gaps.size() - 1).fromMicros();
+        currentMicros = gaps.isEmpty() ? 0 : gaps.removeLast().fromMicros();
         addGap(currentMicros, now);
         if (!spans.isEmpty() && now < last().toMicros()) {
             clockJumped(now - last().toMicros(), now);
@@ -132,7 +132,7 @@ final class TimeTable {
             addGap(times().of(revision + 1).orElseThrow().fromMicros(), now);
         }
         while (revision < revision()) {
-            var lost = spans.remove(spans.size() - 1);
+            var lost = spans.removeLast();
             if (revision() < revision) {
                 spans.add(new Span(revision, lost.fromMicros(), lost.toMicros()));
             }
@@ -160,6 +160,6 @@ final class TimeTable {
     }
 
     private Span last() {
-        return spans.get(spans.size() - 1);
+        return spans.getLast();
     }
 }

@@ -916,7 +916,7 @@ public abstract class StorageEngineContract {
     }
 
     private static NavigableMap<Bytes, Bytes> map(Map<Bucket, NavigableMap<Bytes, Bytes>> model, Bucket bucket) {
-        return model.computeIfAbsent(bucket, unused -> new TreeMap<>());
+        return model.computeIfAbsent(bucket, _ -> new TreeMap<>());
     }
 
     static Map<Bytes, Bytes> all(StoreView view, Bucket bucket) {

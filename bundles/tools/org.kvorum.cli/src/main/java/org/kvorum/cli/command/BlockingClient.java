@@ -181,7 +181,7 @@ public final class BlockingClient implements AutoCloseable {
             var options = CallOptions.within(time).onFailure(failed -> attempts.add(Optional.of(failed)));
             call = within(time, rpc).call(method, BlockingRpc.encode(request), options);
         }
-        var unused = calls.track(call).whenComplete((response, failure) -> attempts.add(Optional.empty()));
+        var _ = calls.track(call).whenComplete((response, failure) -> attempts.add(Optional.empty()));
         try {
             int attempt = 0;
             for (var failed = attempts.take(); failed.isPresent(); failed = attempts.take()) {

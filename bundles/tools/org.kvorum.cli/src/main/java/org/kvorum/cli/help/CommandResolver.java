@@ -30,7 +30,7 @@ public record CommandResolver(List<Subcommand> path, List<String> rest) {
         List<String> rest = new ArrayList<>(words);
         for (int at = naming(rest, flags); at >= 0; at = naming(rest, flags)) {
             Optional<Subcommand> next =
-                    path.isEmpty() ? first(tree, rest.get(at)) : below(path.get(path.size() - 1), rest.get(at));
+                    path.isEmpty() ? first(tree, rest.get(at)) : below(path.getLast(), rest.get(at));
             if (next.isEmpty()) {
                 break;
             }

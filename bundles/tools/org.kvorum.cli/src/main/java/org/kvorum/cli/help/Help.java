@@ -63,7 +63,7 @@ public final class Help {
     }
 
     private String ofCommand(List<Subcommand> path) {
-        Subcommand command = path.get(path.size() - 1);
+        Subcommand command = path.getLast();
         var text = new StringBuilder(command.manual().summary()).append(".\n");
         section(text, "Usage", List.of(usage(path)));
         if (!command.manual().details().isEmpty()) {
@@ -88,9 +88,7 @@ public final class Help {
     public CommandFailure unknown(List<Subcommand> path, String word) {
         List<String> names = path.isEmpty()
                 ? commands.names()
-                : path.get(path.size() - 1).children().stream()
-                        .map(Subcommand::name)
-                        .toList();
+                : path.getLast().children().stream().map(Subcommand::name).toList();
         String parent = line(path, "");
         return new CommandFailure(
                 CommandFailure.ERROR,
@@ -103,7 +101,7 @@ public final class Help {
         if (path.isEmpty()) {
             return line(path, "COMMAND [FLAGS] [ARGUMENTS]");
         }
-        Subcommand command = path.get(path.size() - 1);
+        Subcommand command = path.getLast();
         return line(
                 path,
                 (command.children().isEmpty() ? "[FLAGS] " : "COMMAND ")
@@ -154,7 +152,7 @@ public final class Help {
     }
 
     private static List<Flag> flags(List<Subcommand> path) {
-        Subcommand command = path.get(path.size() - 1);
+        Subcommand command = path.getLast();
         List<Flag> flags = new ArrayList<>(command.flags());
         path.forEach(above -> flags.addAll(above.shared()));
         flags.add(flag());

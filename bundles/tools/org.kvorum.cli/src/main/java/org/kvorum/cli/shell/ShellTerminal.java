@@ -83,7 +83,7 @@ public final class ShellTerminal implements Closeable {
                 .println(shell.greeting() + "\nTab completes, Ctrl-C interrupts a command, and Ctrl-D " + ctrlD + ".");
         terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
         // a key that ends with a slash may continue
-        reader.setCompleter((unused, line, candidates) -> shell.candidates(
+        reader.setCompleter((_, line, candidates) -> shell.candidates(
                         line.words().subList(0, line.wordIndex()), line.word())
                 .forEach(word ->
                         candidates.add(new Candidate(word, word, null, null, null, null, !word.endsWith("/")))));

@@ -206,7 +206,7 @@ public final class OsgiContainer {
         if (!failPoints) {
             plugins.start(context);
         }
-        var unused = plugins.warnIfEngineIsMissing(config.get(Setting.STORAGE_ENGINE), context);
+        var _ = plugins.warnIfEngineIsMissing(config.get(Setting.STORAGE_ENGINE), context);
         if (!plugins.isPostponed()) {
             requireServices(context);
         }

@@ -160,7 +160,7 @@ record TrainingClient(URI url) {
             var request = target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            var unused = socket.getInputStream().readAllBytes();
+            var _ = socket.getInputStream().readAllBytes();
         }
     }
 

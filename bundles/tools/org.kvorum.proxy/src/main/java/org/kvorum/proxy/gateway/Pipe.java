@@ -21,7 +21,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-        var unused = other.write(bytes, other.voidPromise());
+        var _ = other.write(bytes, other.voidPromise());
     }
 
     @Override
@@ -38,12 +38,12 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         // send what is still waiting
-        var unused = other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        var _ = other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         UnexpectedErrors.log("closing a connection after an error", cause);
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 }

@@ -94,7 +94,7 @@ final class TcpGateway implements AutoCloseable {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             UnexpectedErrors.log("closing a connection after an error", cause);
-            var unused = ctx.close();
+            var _ = ctx.close();
         }
     }
 
@@ -107,7 +107,7 @@ final class TcpGateway implements AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("client", client.remoteAddress())
                     .log("no endpoint is reachable; closed a connection");
-            var unused = client.close();
+            var _ = client.close();
             return;
         }
         var target = left.next();
@@ -146,7 +146,7 @@ final class TcpGateway implements AutoCloseable {
 
     private static void join(Channel client, Channel server) {
         if (!client.isActive()) {
-            var unused = server.close();
+            var _ = server.close();
             return;
         }
         client.pipeline().addLast(new Pipe(server));

@@ -81,7 +81,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
 
     /** Gets a lease, and another one whenever it is lost. */
     private void holdLease() {
-        var unused = leases.hold(TTL).whenComplete((granted, failure) -> {
+        var _ = leases.hold(TTL).whenComplete((granted, failure) -> {
             if (failure != null) {
                 LOG.atWarn()
                         .addKeyValue("error", Errors.of(failure).getMessage())
@@ -93,7 +93,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
                 values.dropAll();
                 lease = granted;
             }
-            var unusedLoss = granted.lost().thenRun(() -> {
+            var _ = granted.lost().thenRun(() -> {
                 // It may still exist, and then writers would wait for its keys.
                 granted.close();
                 later(this::holdLease);
@@ -143,7 +143,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
     /** Releases the leasing keys that were revoked while nobody was watching. */
     private void releaseRevoked() {
         var all = leasingKeys.all();
-        var unused = upstream.ask(RangeRequest.of(all.key(), all.rangeEnd()), RangeResponse.getDefaultInstance())
+        var _ = upstream.ask(RangeRequest.of(all.key(), all.rangeEnd()), RangeResponse.getDefaultInstance())
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         restartMonitor();
@@ -192,7 +192,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
     }
 
     private void delete(Bytes key, long revision, long owner) {
-        var unused = upstream.ask(leasingKeys.delete(key, revision), TxnResponse.getDefaultInstance())
+        var _ = upstream.ask(leasingKeys.delete(key, revision), TxnResponse.getDefaultInstance())
                 .whenComplete((response, failure) -> {
                     if (failure != null && owner != 0 && owner == leaseId()) {
                         later(() -> delete(key, revision, owner));
@@ -387,28 +387,27 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
                 leasingKeys.guard(span, owned).writeTo(request);
             }
         }
-        var unused = upstream.call(ApiMethod.TXN, write.identity, request.toBytes())
-                .whenComplete((reply, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(failure);
-                        return;
-                    }
-                    var response = Protobuf.decode(TxnResponse.getDefaultInstance(), reply);
-                    if (response.getSucceeded()) {
-                        result.complete(response);
-                        return;
-                    }
-                    var released = response.getResponsesList().stream()
-                            .flatMap(found -> found.getResponseRange().getKvsList().stream())
-                            .map(this::revoke)
-                            .toArray(CompletableFuture<?>[]::new);
-                    var retry = CompletableFuture.allOf(released);
-                    var timeout = scheduler.schedule(RETRY_DELAY, () -> retry.complete(null));
-                    var unusedRetry = retry.thenRun(() -> {
-                        timeout.cancel();
-                        attempt(write);
-                    });
-                });
+        var _ = upstream.call(ApiMethod.TXN, write.identity, request.toBytes()).whenComplete((reply, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+                return;
+            }
+            var response = Protobuf.decode(TxnResponse.getDefaultInstance(), reply);
+            if (response.getSucceeded()) {
+                result.complete(response);
+                return;
+            }
+            var released = response.getResponsesList().stream()
+                    .flatMap(found -> found.getResponseRange().getKvsList().stream())
+                    .map(this::revoke)
+                    .toArray(CompletableFuture<?>[]::new);
+            var retry = CompletableFuture.allOf(released);
+            var timeout = scheduler.schedule(RETRY_DELAY, () -> retry.complete(null));
+            var _ = retry.thenRun(() -> {
+                timeout.cancel();
+                attempt(write);
+            });
+        });
     }
 
     /** Requests that the owner of a leasing key deletes it. The future completes when that has happened. */
@@ -422,7 +421,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
         if (leasingKey.getLease() == leaseId()) {
             release(leasingKey);
         } else if (!LeasingKeys.isRevoked(leasingKey)) {
-            var unused = upstream.ask(LeasingKeys.revoke(leasingKey), TxnResponse.getDefaultInstance());
+            var _ = upstream.ask(LeasingKeys.revoke(leasingKey), TxnResponse.getDefaultInstance());
         }
         return released;
     }

@@ -139,7 +139,7 @@ final class Namespace implements ChannelSource {
         @Override
         public void cancelled() {
             // A response may arrive before the call is open.
-            var unused = requests.thenAccept(RequestStream::cancelled);
+            var _ = requests.thenAccept(RequestStream::cancelled);
         }
 
         @Override

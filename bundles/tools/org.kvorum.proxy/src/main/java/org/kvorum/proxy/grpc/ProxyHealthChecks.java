@@ -28,7 +28,7 @@ record ProxyHealthChecks(UpstreamCalls cluster, ClusterWatches watches, Schedule
                 ApiMethod.RANGE,
                 ClientMetadata.PROXY,
                 RangeRequest.of(KEY, Bytes.EMPTY).encode());
-        var unused = call.whenComplete((response, failure) -> {
+        var _ = call.whenComplete((response, failure) -> {
             // without permission there is also a response
             boolean answered = failure == null || Errors.of(failure).status() == StatusCode.PERMISSION_DENIED;
             result.complete(answered ? "" : "GET ERROR:" + Errors.of(failure).getMessage());

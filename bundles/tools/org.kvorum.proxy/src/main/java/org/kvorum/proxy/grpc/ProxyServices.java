@@ -120,7 +120,7 @@ final class ProxyServices implements AutoCloseable {
 
     private static void respond(CompletableFuture<Bytes> result, RpcContext context, UnaryReply reply) {
         context.onCancel(() -> result.cancel(false));
-        var unused = result.whenComplete((response, failure) -> {
+        var _ = result.whenComplete((response, failure) -> {
             if (failure == null) {
                 reply.send(response);
             } else {

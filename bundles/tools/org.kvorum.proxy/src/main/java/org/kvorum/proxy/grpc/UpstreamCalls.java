@@ -22,7 +22,7 @@ interface UpstreamCalls {
 
     /** Passes the cancellation of the last of several dependent futures on to the first one. Returns the last one. */
     static <T> CompletableFuture<T> linked(CompletableFuture<?> first, CompletableFuture<T> last) {
-        var unused = last.whenComplete((result, failure) -> {
+        var _ = last.whenComplete((result, failure) -> {
             if (last.isCancelled()) {
                 first.cancel(false);
             }

@@ -160,7 +160,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
             return;
         }
         scheduler.schedule(interval, () -> {
-            var unused = source.get().thenApply(this::withoutDowngrade).whenComplete((found, failure) -> {
+            var _ = source.get().thenApply(this::withoutDowngrade).whenComplete((found, failure) -> {
                 if (failure == null && !found.isEmpty()) {
                     update(found);
                     removeUnwanted();
@@ -225,7 +225,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         }
         var later = new CompletableFuture<RpcChannel>();
         waiting.add(later);
-        var unused = later.whenComplete((channel, failure) -> forget(later));
+        var _ = later.whenComplete((channel, failure) -> forget(later));
         if (!started) {
             started = true;
             if (subchannels.size() > 1) {
@@ -332,7 +332,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         if (!closed && subchannels.contains(subchannel)) {
             subchannel.attemptedAt = scheduler.nanos();
             // Asynchronous, so that the callbacks never run with the monitor held.
-            var unused = connector
+            var _ = connector
                     .resolve(subchannel.endpoint)
                     .whenCompleteAsync(
                             (servers, failure) -> {
@@ -378,7 +378,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         }
         var attempt = connector.connect(subchannel.endpoint, subchannel.addresses, early);
         connecting.add(attempt);
-        var unused = attempt.whenCompleteAsync(
+        var _ = attempt.whenCompleteAsync(
                 (connection, failure) -> {
                     forget(attempt);
                     if (failure == null) {
@@ -406,8 +406,8 @@ public final class Balancer implements ChannelSource, AutoCloseable {
             subchannel.failures = 0;
             served = List.copyOf(waiting);
         }
-        var unusedEnd = connection.closed().thenRun(() -> closed(connection));
-        var unusedLoss = connection.unusable().thenAccept(problem -> lost(subchannel, connection, problem));
+        var _ = connection.closed().thenRun(() -> closed(connection));
+        var _ = connection.unusable().thenAccept(problem -> lost(subchannel, connection, problem));
         served.forEach(waiter -> waiter.complete(connection));
         if (replaced != null) {
             replaced.shutDown();

@@ -269,7 +269,7 @@ final class Connection implements MemberConnector.Channel {
         if (abortReason == null && !probing.getAndSet(true)) {
             long heard = heardNanos;
             streams.control(Frames.SETTINGS, 0, new byte[0]);
-            var unused = expectResponse(heard, () -> probing.set(false));
+            var _ = expectResponse(heard, () -> probing.set(false));
         }
     }
 

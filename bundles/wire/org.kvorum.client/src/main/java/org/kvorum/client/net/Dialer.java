@@ -77,7 +77,7 @@ public final class Dialer implements MemberConnector {
         this.scheduler = scheduler;
         var files = options.tls().files();
         if (!files.isAnonymous() || !files.authorities().isEmpty()) {
-            var unused = tls();
+            var _ = tls();
         }
     }
 
@@ -105,7 +105,7 @@ public final class Dialer implements MemberConnector {
     public static void check(String endpoint) {
         var parsed = Endpoint.parse(endpoint);
         if (!parsed.isUnix()) {
-            var unused = parsed.port();
+            var _ = parsed.port();
         }
     }
 
@@ -134,7 +134,7 @@ public final class Dialer implements MemberConnector {
         var families = new LinkedHashMap<Boolean, List<SocketAddress>>();
         for (var address : addresses) {
             boolean ipv4 = address instanceof InetSocketAddress inet && inet.getAddress() instanceof Inet4Address;
-            families.computeIfAbsent(ipv4, unused -> new ArrayList<>()).add(address);
+            families.computeIfAbsent(ipv4, _ -> new ArrayList<>()).add(address);
         }
         var servers = new ArrayList<List<SocketAddress>>();
         for (var family : families.values()) {
@@ -286,7 +286,7 @@ public final class Dialer implements MemberConnector {
                     late.set(true);
                     close(raw);
                 });
-        var unused = wanted.whenComplete((result, failure) -> {
+        var _ = wanted.whenComplete((result, failure) -> {
             if (failure != null) {
                 close(raw);
             }

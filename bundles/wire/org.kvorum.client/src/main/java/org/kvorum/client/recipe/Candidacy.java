@@ -85,7 +85,7 @@ public final class Candidacy implements AutoCloseable {
             return;
         }
         campaign = client.locks().lock(request);
-        var unused = campaign.whenCompleteAsync(
+        var _ = campaign.whenCompleteAsync(
                 (lock, failure) -> {
                     if (failure == null) {
                         lead(lock);
@@ -132,7 +132,7 @@ public final class Candidacy implements AutoCloseable {
                 campaignAgain();
             }
         };
-        var unused = lock.lost().thenRunAsync(resign, serial);
+        var _ = lock.lost().thenRunAsync(resign, serial);
         if (call(() -> listener.elected(lock))) {
             failures = 0;
         } else {
@@ -142,7 +142,7 @@ public final class Candidacy implements AutoCloseable {
 
     private void depose() {
         leadership = null;
-        var unused = call(listener::deposed);
+        var _ = call(listener::deposed);
     }
 
     private boolean call(Runnable listening) {
@@ -177,12 +177,12 @@ public final class Candidacy implements AutoCloseable {
         var released = last.isCompletedExceptionally()
                 ? CompletableFuture.<Void>completedFuture(null)
                 : last.join().release();
-        var unused = released.whenComplete((done, failure) -> Futures.complete(resigned, null, failure));
+        var _ = released.whenComplete((done, failure) -> Futures.complete(resigned, null, failure));
     }
 
     /** As {@link #release()}, without waiting for it. */
     @Override
     public void close() {
-        var unused = release();
+        var _ = release();
     }
 }

@@ -40,7 +40,7 @@ public final class CompareAndSet {
     public static CompletableFuture<Bytes> update(KvClient keys, Bytes key, Function<Optional<Bytes>, Bytes> change) {
         var abandoned = new AtomicBoolean();
         var result = keys.get(key).thenCompose(old -> attempt(keys, key, change, old, abandoned));
-        var unused = result.whenComplete((written, failure) -> abandoned.set(true));
+        var _ = result.whenComplete((written, failure) -> abandoned.set(true));
         return result;
     }
 

@@ -83,7 +83,7 @@ public final class PrefixCache implements AutoCloseable {
     /** Opens a cache whose listener reads it. */
     static PrefixCache start(Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
         var cache = new PrefixCache(client, keys, listener);
-        var unused = cache.ready.exceptionally(failure -> {
+        var _ = cache.ready.exceptionally(failure -> {
             cache.close();
             return cache;
         });
@@ -130,7 +130,7 @@ public final class PrefixCache implements AutoCloseable {
     /** Ends the watch. */
     @Override
     public void close() {
-        var unused = stop(new KvorumException(ErrorCode.CLIENT_CLOSED, "the cache is closed"));
+        var _ = stop(new KvorumException(ErrorCode.CLIENT_CLOSED, "the cache is closed"));
     }
 
     private synchronized boolean stop(KvorumException reason) {
@@ -190,7 +190,7 @@ public final class PrefixCache implements AutoCloseable {
                 return;
             }
         }
-        var unused = client.keyValue()
+        var _ = client.keyValue()
                 .get(request)
                 .whenCompleteAsync(
                         (page, failure) -> {

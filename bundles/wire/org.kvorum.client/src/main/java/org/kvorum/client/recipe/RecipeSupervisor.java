@@ -108,12 +108,12 @@ public final class RecipeSupervisor<T> implements AutoCloseable {
         }
         attempt = opening.get();
         var action = opened;
-        var unused = attempt.whenCompleteAsync(
+        var _ = attempt.whenCompleteAsync(
                 (recipe, failure) -> {
                     if (failure != null) {
                         retry(Errors.of(failure));
                     } else if (succeeded()) {
-                        var unusedEnd = ended.apply(recipe).thenAccept(this::retry);
+                        var _ = ended.apply(recipe).thenAccept(this::retry);
                         new SerialExecutor(Runnable::run).execute(() -> action.accept(recipe));
                     }
                 },
@@ -141,7 +141,7 @@ public final class RecipeSupervisor<T> implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         if (!attempt.cancel(false)) {
-            var unused = attempt.thenAccept(closing);
+            var _ = attempt.thenAccept(closing);
         }
     }
 }

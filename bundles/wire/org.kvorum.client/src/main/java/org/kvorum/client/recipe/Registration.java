@@ -60,7 +60,7 @@ public final class Registration implements AutoCloseable {
     /** Registers a key that need not be text; see {@link #open(Client, String, String, Duration)}. */
     public static CompletableFuture<Registration> open(Client client, Put put, Duration ttl) {
         var registration = new Registration(client, put, ttl);
-        var unused = registration.first.exceptionally(failure -> {
+        var _ = registration.first.exceptionally(failure -> {
             registration.close();
             return registration;
         });
@@ -84,7 +84,7 @@ public final class Registration implements AutoCloseable {
             }
             attempt = over;
         }
-        var unused = ClientFuture.internal(client.leases().hold(ttl))
+        var _ = ClientFuture.internal(client.leases().hold(ttl))
                 .thenCompose(held -> write(held, over))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
@@ -94,7 +94,7 @@ public final class Registration implements AutoCloseable {
                         over.complete(null);
                     }
                 });
-        var unusedNext = over.thenRun(this::registerLater);
+        var _ = over.thenRun(this::registerLater);
     }
 
     private synchronized void succeeded() {
@@ -133,12 +133,12 @@ public final class Registration implements AutoCloseable {
             lease = held;
         }
         // A lost lease is left to expire: its key may still be there, and the next attempt takes it over without a gap.
-        var unused = over.thenRun(() -> {
+        var _ = over.thenRun(() -> {
             if (held.isHeld()) {
                 held.close();
             }
         });
-        var unusedLoss = held.lost().thenRun(() -> over.complete(null));
+        var _ = held.lost().thenRun(() -> over.complete(null));
         if (over.isDone()) {
             return over;
         }
@@ -156,12 +156,10 @@ public final class Registration implements AutoCloseable {
                         // The key may have been deleted unseen. Writing it again leaves no gap.
                         @Override
                         public void compacted(long fromRevision, long nextRevision) {
-                            var unusedPut = client.keyValue()
-                                    .put(put.lease(held.id()))
-                                    .exceptionally(failure -> {
-                                        over.complete(null);
-                                        return written;
-                                    });
+                            var _ = client.keyValue().put(put.lease(held.id())).exceptionally(failure -> {
+                                over.complete(null);
+                                return written;
+                            });
                         }
 
                         // Without the permission to read the key, the registration still follows its lease.
@@ -174,7 +172,7 @@ public final class Registration implements AutoCloseable {
                             }
                         }
                     });
-                    var unusedEnd = over.thenRun(watching::close);
+                    var _ = over.thenRun(watching::close);
                 });
     }
 
@@ -195,6 +193,6 @@ public final class Registration implements AutoCloseable {
     /** As {@link #release()}, without waiting for it. */
     @Override
     public void close() {
-        var unused = release();
+        var _ = release();
     }
 }

@@ -47,7 +47,7 @@ final class Attempt implements RequestStream, ResponseStream {
 
     Attempt start(ApiMethod method, Map<String, String> metadata) {
         channel = channels.pick();
-        var unused = channel.thenCompose(connected -> {
+        var _ = channel.thenCompose(connected -> {
                     // not the equals of the record, whose first call takes a tenth of the time of a short command
                     if (!method.path().equals(ApiMethod.AUTHENTICATE.path())) {
                         tokens.countOutages(channels.outages());
@@ -131,7 +131,7 @@ final class Attempt implements RequestStream, ResponseStream {
 
     /** Makes the next attempts prefer another member. */
     void avoidMember() {
-        var unused = channel.thenAccept(channels::avoid);
+        var _ = channel.thenAccept(channels::avoid);
     }
 
     /** Handles an error. Returns whether the member has rejected the token, so that the next attempt logs in. */
@@ -158,7 +158,7 @@ final class Attempt implements RequestStream, ResponseStream {
 
     @Override
     public void cancelled() {
-        var unused = cancel();
+        var _ = cancel();
     }
 
     @Override
@@ -183,7 +183,7 @@ final class Attempt implements RequestStream, ResponseStream {
 
     @Override
     public void fail(RpcException error) {
-        var unused = refused(error);
+        var _ = refused(error);
         responses.fail(error);
     }
 }

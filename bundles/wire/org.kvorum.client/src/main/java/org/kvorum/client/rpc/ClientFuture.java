@@ -113,14 +113,14 @@ public final class ClientFuture<T> extends CompletableFuture<T> {
             if (source.isDone()) {
                 deliver();
             } else {
-                var unused = source.whenComplete((value, failure) -> executor.execute(this::deliver));
+                var _ = source.whenComplete((value, failure) -> executor.execute(this::deliver));
             }
             return first;
         }
 
         void deliver() {
             if (source.isDone() && !delivered.getAndSet(true)) {
-                var unused = source.whenComplete((value, failure) -> {
+                var _ = source.whenComplete((value, failure) -> {
                     if (failure != null) {
                         first.fail(Futures.unwrap(failure));
                     } else if (!first.succeed(conversion.apply(value)) && release != null) {
@@ -192,7 +192,7 @@ public final class ClientFuture<T> extends CompletableFuture<T> {
      */
     public static <T> CompletableFuture<T> internal(CompletableFuture<T> future) {
         if (future instanceof ClientFuture<T> own && own.dependency instanceof Operation<?, ?> operation) {
-            var unused = operation.source.whenComplete((value, failure) -> operation.deliver());
+            var _ = operation.source.whenComplete((value, failure) -> operation.deliver());
         }
         return future;
     }
@@ -201,7 +201,7 @@ public final class ClientFuture<T> extends CompletableFuture<T> {
     @Override
     public CompletableFuture<T> copy() {
         var copy = new CompletableFuture<T>();
-        var unused = whenComplete((value, failure) -> Futures.complete(copy, value, failure));
+        var _ = whenComplete((value, failure) -> Futures.complete(copy, value, failure));
         return copy;
     }
 

@@ -188,7 +188,7 @@ public final class ResumingWatch implements AutoCloseable {
         }
         var events = response.events();
         if (!events.isEmpty()) {
-            next = events.get(events.size() - 1).entry().modRevision() + 1;
+            next = events.getLast().entry().modRevision() + 1;
         } else if (!response.created() || next == 0) {
             next = Math.max(next, response.revision() + 1);
         }
@@ -202,7 +202,7 @@ public final class ResumingWatch implements AutoCloseable {
 
     /** A member is behind a revision that the watch has seen. Either it lags, or the cluster has lost its history. */
     private void checkHistory(Call from, long seen) {
-        var unused = source.revision(WireReader.findBytes(1, request)).whenComplete((revision, failure) -> {
+        var _ = source.revision(WireReader.findBytes(1, request)).whenComplete((revision, failure) -> {
             if (failure != null) {
                 from.fail(
                         Errors.isRetryable(failure)

@@ -85,7 +85,7 @@ final class RetryingCall {
         Cancellable timer = options.timeout().isZero()
                 ? () -> {}
                 : scheduler.schedule(options.timeout(), () -> serial.execute(this::expire));
-        var unused = result.whenComplete((reply, failure) -> {
+        var _ = result.whenComplete((reply, failure) -> {
             timer.cancel();
             serial.execute(() -> {
                 hedgingTimer.cancel();
@@ -114,7 +114,7 @@ final class RetryingCall {
         if (!isRenewal()) {
             next.halfClosed();
         }
-        var unused = next.start(method, metadata);
+        var _ = next.start(method, metadata);
         scheduleHedging(next);
     }
 

@@ -50,7 +50,7 @@ final class TokenCache {
             return token();
         }
         var request = new WireWriter(64).string(1, credentials.user()).string(2, credentials.password());
-        var unused = client.call(ApiMethod.AUTHENTICATE, request.toBytes(), LOGIN)
+        var _ = client.call(ApiMethod.AUTHENTICATE, request.toBytes(), LOGIN)
                 .thenApply(response -> WireReader.findText(2, response))
                 .whenComplete((token, failure) -> {
                     if (failure == null || Errors.is(failure, ErrorCode.AUTH_NOT_ENABLED)) {

@@ -61,23 +61,21 @@ public abstract class AbstractLeases implements Leases {
         }
         var result = new CompletableFuture<LeaseKeeper>();
         long askedNanos = scheduler.nanos();
-        var unused = grantHeld(ttl)
-                .thenCompose(granted -> keep(granted, askedNanos))
-                .whenComplete((lease, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(Futures.unwrap(failure));
-                        return;
-                    }
-                    kept.add(lease);
-                    lease.whenOver(() -> kept.remove(lease));
-                    // After adding the lease: either the closing thread sees the lease, or this one sees the state.
-                    if (runtime.closed().isPresent()) {
-                        result.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
-                    }
-                    if (!result.complete(lease)) {
-                        lease.close();
-                    }
-                });
+        var _ = grantHeld(ttl).thenCompose(granted -> keep(granted, askedNanos)).whenComplete((lease, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(Futures.unwrap(failure));
+                return;
+            }
+            kept.add(lease);
+            lease.whenOver(() -> kept.remove(lease));
+            // After adding the lease: either the closing thread sees the lease, or this one sees the state.
+            if (runtime.closed().isPresent()) {
+                result.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
+            }
+            if (!result.complete(lease)) {
+                lease.close();
+            }
+        });
         return result;
     }
 

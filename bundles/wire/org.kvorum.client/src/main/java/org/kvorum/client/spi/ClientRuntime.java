@@ -94,7 +94,7 @@ public final class ClientRuntime {
 
     /** Schedules a task after a backoff of up to one second. */
     public void afterBackoff(int failures, Runnable task) {
-        var unused = schedule(scheduler.backoff(failures, BACKOFF_MAX), task);
+        var _ = schedule(scheduler.backoff(failures, BACKOFF_MAX), task);
     }
 
     /** Retries an idempotent request, with a backoff, while its errors are transient and the client is open. */
@@ -114,7 +114,7 @@ public final class ClientRuntime {
             Predicate<Throwable> again,
             int failures,
             CompletableFuture<T> result) {
-        var unused = request.get().whenComplete((response, failure) -> {
+        var _ = request.get().whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(response);
             } else if (again.test(failure) && closed == null) {

@@ -117,7 +117,7 @@ final class Contenders {
         /** After an error, the next round tries again. */
         private void list() {
             if (sweepers.containsKey(lease)) {
-                var unused = leases.state(lease, true)
+                var _ = leases.state(lease, true)
                         .thenAccept(state ->
                                 state.keys().forEach(key -> name(key).ifPresent(name -> sweep(name, key))));
                 runtime.scheduler().schedule(SWEEP_INTERVAL, this::list);
@@ -130,10 +130,10 @@ final class Contenders {
                     return;
                 }
             }
-            var unused = queue.read(key)
+            var _ = queue.read(key)
                     .thenAccept(found -> found.first().ifPresent(entry -> {
                         retain(key);
-                        var unusedDeletion = release(
+                        var _ = release(
                                 key,
                                 new Contender(
                                         name,
@@ -151,7 +151,7 @@ final class Contenders {
     CompletableFuture<Void> awaitTurn(Contender contender, CompletableFuture<?> result) {
         return runtime.retry(() -> {
                     var turn = queue.awaitTurn(contender);
-                    var unused = result.whenComplete((lock, failure) -> turn.cancel(false));
+                    var _ = result.whenComplete((lock, failure) -> turn.cancel(false));
                     return turn;
                 })
                 .exceptionallyCompose(failure -> Errors.is(failure, ErrorCode.COMPACTED)
@@ -172,7 +172,7 @@ final class Contenders {
     /** Counts an attempt that is about to request the key. */
     void retain(Bytes key) {
         synchronized (shared) {
-            shared.computeIfAbsent(key, unused -> new Shared()).attempts++;
+            shared.computeIfAbsent(key, _ -> new Shared()).attempts++;
         }
     }
 
@@ -216,7 +216,7 @@ final class Contenders {
 
     private CompletableFuture<Void> delete(Contender contender, CompletableFuture<Void> deletion) {
         var first = leave(contender);
-        var unused = first.exceptionallyCompose(failure -> Errors.isPermanent(failure)
+        var _ = first.exceptionallyCompose(failure -> Errors.isPermanent(failure)
                         ? first
                         : runtime.retry(() -> leave(contender), again -> !Errors.isPermanent(again)))
                 .whenComplete((left, failure) -> {

@@ -74,7 +74,7 @@ public final class LeaseKeeper implements HeldLease {
         this.renewal = renewal;
         this.revocation = revocation;
         this.scheduler = scheduler;
-        var unused = over.thenAccept(this::stop);
+        var _ = over.thenAccept(this::stop);
         renewed(askedNanos);
     }
 
@@ -130,7 +130,7 @@ public final class LeaseKeeper implements HeldLease {
     private void revokeAgain(Throwable failure, int failures, long startNanos) {
         if (!Errors.isPermanent(failure) && !rest(100, startNanos).isNegative()) {
             scheduler.schedule(scheduler.backoff(failures, REVOCATION_BACKOFF_MAX), () -> {
-                var unused = revokeOnce().whenComplete((revoked, again) -> {
+                var _ = revokeOnce().whenComplete((revoked, again) -> {
                     if (again != null) {
                         revokeAgain(again, failures + 1, startNanos);
                     }
@@ -219,7 +219,7 @@ public final class LeaseKeeper implements HeldLease {
     private void renew(int failures) {
         long askedNanos = scheduler.nanos();
         var timeout = Collections.max(List.of(rest(TRUSTED_PERCENT, renewedNanos), Duration.ofMillis(1)));
-        var unused = renewal.apply(timeout).whenComplete((response, failure) -> {
+        var _ = renewal.apply(timeout).whenComplete((response, failure) -> {
             if (failure == null) {
                 if (!renewedInTime(askedNanos)) {
                     expire();

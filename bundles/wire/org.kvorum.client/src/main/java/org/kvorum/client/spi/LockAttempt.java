@@ -39,8 +39,8 @@ final class LockAttempt {
     LockAttempt start(AbstractLeases leases) {
         if (ownsLease) {
             var holding = leases.keep(request.ttl());
-            var unusedEnd = result.whenComplete((lock, failure) -> holding.cancel(false));
-            var unused = holding.whenComplete((lease, failure) -> {
+            var _ = result.whenComplete((lock, failure) -> holding.cancel(false));
+            var _ = holding.whenComplete((lease, failure) -> {
                 if (failure == null) {
                     enter(lease);
                 } else {
@@ -65,7 +65,7 @@ final class LockAttempt {
                 ? CompletableFuture.<Contender>failedFuture(new CancellationException())
                 : contenders.enter(name, lease, request.value(), ownsLease);
         then(entering, entered -> entered(entered, lease));
-        var unused = result.whenComplete((lock, failure) -> {
+        var _ = result.whenComplete((lock, failure) -> {
             unsubscribe.run();
             if (failure != null) {
                 giveUp(key, lease, entering);
@@ -93,7 +93,7 @@ final class LockAttempt {
 
     /** Continues with the result of a step, or ends the attempt if one of them fails. */
     private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
-        var unused = step.thenAccept(next).whenComplete((done, failure) -> {
+        var _ = step.thenAccept(next).whenComplete((done, failure) -> {
             if (failure != null) {
                 fail(failure);
             }
@@ -115,6 +115,6 @@ final class LockAttempt {
     private void giveUp(Bytes key, LeaseKeeper lease, CompletableFuture<Contender> entering) {
         var released = entering.handle((entered, failure) -> ownsLease ? null : entered)
                 .thenCompose(entered -> contenders.release(key, entered));
-        var unused = (ownsLease ? lease.revoke() : released).whenComplete((done, loggedFailure) -> left.complete(null));
+        var _ = (ownsLease ? lease.revoke() : released).whenComplete((done, loggedFailure) -> left.complete(null));
     }
 }

@@ -131,7 +131,7 @@ public final class LockQueue {
         }
 
         CompletableFuture<Void> start() {
-            var unused = come.whenComplete((done, failure) -> serial.execute(this::stopWatching));
+            var _ = come.whenComplete((done, failure) -> serial.execute(this::stopWatching));
             poll();
             return come;
         }
@@ -141,7 +141,7 @@ public final class LockQueue {
                     .sorted(Get.SortBy.CREATE_REVISION, Get.Order.DESCENDING)
                     .createdUpTo(contender.createRevision() - 1)
                     .keysOnly();
-            var unused = keyValue.get(before).whenComplete((found, failure) -> {
+            var _ = keyValue.get(before).whenComplete((found, failure) -> {
                 if (failure != null) {
                     come.completeExceptionally(failure);
                 } else if (found.entries().isEmpty()) {

@@ -45,7 +45,7 @@ final class OwnedLock implements HeldLock, WatchListener {
         var unsubscribe = lease.whenOver(this::lose);
         var watching = contenders.watch(
                 WatchRequest.of(KeyRange.single(contender.key())).deletesOnly().from(contender.revision() + 1), this);
-        var unused = over.thenRun(() -> {
+        var _ = over.thenRun(() -> {
             watching.close();
             unsubscribe.run();
         });
@@ -90,7 +90,7 @@ final class OwnedLock implements HeldLock, WatchListener {
         // After a loss, another attempt with the same lease may already use the key.
         boolean isLost = over.join();
         var released = contenders.release(contender.key(), isLost && !ownsLease ? contender : null);
-        var unused = (ownsLease ? lease.revoke() : isLost ? released : contenders.delete(contender))
+        var _ = (ownsLease ? lease.revoke() : isLost ? released : contenders.delete(contender))
                 .whenComplete((done, failure) -> Futures.complete(freed, null, failure));
     }
 
@@ -101,7 +101,7 @@ final class OwnedLock implements HeldLock, WatchListener {
 
     @Override
     public void compacted(long fromRevision, long nextRevision) {
-        var unused = contenders.isThere(contender).whenComplete((there, failure) -> {
+        var _ = contenders.isThere(contender).whenComplete((there, failure) -> {
             if (failure != null || !there) {
                 lose();
             }

@@ -41,33 +41,33 @@ final class QueueLocks implements Locks {
         Runnable expire = () -> runtime.closed()
                 .ifPresentOrElse(attempt.result::completeExceptionally, () -> attempt.result.cancel(false));
         if (wait.compareTo(Duration.ZERO) <= 0) {
-            var unused = attempt.queued.thenRun(expire);
+            var _ = attempt.queued.thenRun(expire);
         } else {
             limit(attempt.result, wait, () -> {
-                var unused = attempt.queued.thenRun(expire);
+                var _ = attempt.queued.thenRun(expire);
             });
             limit(attempt.result, Collections.max(List.of(wait, RESPONSE_TIME)), expire);
         }
         var result = new CompletableFuture<Optional<HeldLock>>();
-        var unused = attempt.start(leases).result.whenComplete((lock, failure) -> {
+        var _ = attempt.start(leases).result.whenComplete((lock, failure) -> {
             if (attempt.result.isCancelled()) {
                 // The next attempt of the caller must not find this one in the queue.
                 Runnable notAcquired = () -> result.complete(Optional.empty());
                 limit(result, RESPONSE_TIME, notAcquired);
-                var unusedLeft = attempt.left.thenRun(notAcquired);
+                var _ = attempt.left.thenRun(notAcquired);
             } else if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (!result.complete(Optional.of(lock))) {
                 lock.close();
             }
         });
-        var unusedEnd = result.whenComplete((lock, failure) -> expire.run());
+        var _ = result.whenComplete((lock, failure) -> expire.run());
         return ClientFuture.acquiring(result, lock -> lock.ifPresent(HeldLock::close), runtime.scheduler());
     }
 
     /** Runs an action unless a future is done within the time. */
     private void limit(CompletableFuture<?> future, Duration time, Runnable action) {
         var timer = runtime.schedule(time, action);
-        var unused = future.whenComplete((value, failure) -> timer.cancel());
+        var _ = future.whenComplete((value, failure) -> timer.cancel());
     }
 }

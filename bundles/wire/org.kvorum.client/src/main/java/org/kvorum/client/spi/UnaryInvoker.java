@@ -80,7 +80,7 @@ public final class UnaryInvoker {
         var revision = new CompletableFuture<Long>();
         history.writing(revision);
         var call = call(method, request, given, true, decoder);
-        var unused = call.whenComplete(
+        var _ = call.whenComplete(
                 (result, failure) -> revision.complete(failure == null ? created.applyAsLong(result) : 0));
         return call;
     }
@@ -96,7 +96,7 @@ public final class UnaryInvoker {
             call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
         }
         var result = new CompletableFuture<T>();
-        var unused = call.thenApply(decoder).whenComplete((value, failure) -> {
+        var _ = call.thenApply(decoder).whenComplete((value, failure) -> {
             running.remove(call);
             if (failure == null) {
                 result.complete(value);
@@ -105,7 +105,7 @@ public final class UnaryInvoker {
             }
         });
         // A request that its caller has canceled must not be sent later.
-        var unusedEnd = result.whenComplete((value, failure) -> call.cancel(false));
+        var _ = result.whenComplete((value, failure) -> call.cancel(false));
         return result;
     }
 

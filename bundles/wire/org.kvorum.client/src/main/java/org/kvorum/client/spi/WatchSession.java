@@ -77,7 +77,7 @@ public final class WatchSession implements Watch.Watching {
 
     /** Runs the action when the watch is closed or has ended. */
     void whenOver(Runnable action) {
-        var unused = over.thenRun(action);
+        var _ = over.thenRun(action);
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class WatchSession implements Watch.Watching {
             return;
         }
         stream.cancel();
-        var unused = firstWrite.thenAcceptAsync(
+        var _ = firstWrite.thenAcceptAsync(
                 revision -> {
                     next = Math.min(revision, afterCreation);
                     open();
@@ -198,7 +198,7 @@ public final class WatchSession implements Watch.Watching {
             }
         });
         if (!over.isDone()) {
-            next = events.get(events.size() - 1).entry().modRevision() + 1;
+            next = events.getLast().entry().modRevision() + 1;
         }
     }
 

@@ -51,7 +51,7 @@ final class ChannelBacklog extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         buffers++;
-        var unused = ctx.write(message, promise);
+        var _ = ctx.write(message, promise);
     }
 
     @Override

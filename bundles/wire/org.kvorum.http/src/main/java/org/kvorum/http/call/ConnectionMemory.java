@@ -128,7 +128,7 @@ public final class ConnectionMemory {
         connection.closeFuture().addListener(closed -> account.close());
         ChannelBacklog.install(connection, account);
         if (!admitted) {
-            var unused = connection.close();
+            var _ = connection.close();
         }
         return account;
     }
@@ -225,7 +225,7 @@ public final class ConnectionMemory {
         }
         // Not immediately, because it may be the connection that is being read.
         oldest.eventLoop().execute(() -> {
-            var unused = oldest.close();
+            var _ = oldest.close();
         });
     }
 
@@ -426,7 +426,7 @@ public final class ConnectionMemory {
                 if (millis == 0) {
                     loop.execute(task);
                 } else {
-                    var unused = UnexpectedErrors.watched(loop.schedule(task, millis, TimeUnit.MILLISECONDS));
+                    var _ = UnexpectedErrors.watched(loop.schedule(task, millis, TimeUnit.MILLISECONDS));
                 }
             } catch (RejectedExecutionException stopped) {
                 // The connection has ended with its loop.
@@ -478,7 +478,7 @@ public final class ConnectionMemory {
                         .addKeyValue("unread-bytes", unread)
                         .log("closing the connection of a client that does not read its responses, to free memory");
                 // This bypasses TLS, which would wait for the client to read its last message.
-                var unused = first.close();
+                var _ = first.close();
             }
         }
 
@@ -586,7 +586,7 @@ public final class ConnectionMemory {
                 held += bytes;
                 account.overdrawn = isShort(untrusted);
                 var timeout = new CompletableFuture<Boolean>();
-                var unused = timeout.completeOnTimeout(true, ABANDONED_SECONDS, TimeUnit.SECONDS)
+                var _ = timeout.completeOnTimeout(true, ABANDONED_SECONDS, TimeUnit.SECONDS)
                         .thenRun(this::close);
                 abandoned = timeout;
             }

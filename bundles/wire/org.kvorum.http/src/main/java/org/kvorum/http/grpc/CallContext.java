@@ -102,7 +102,7 @@ public abstract class CallContext implements RpcContext {
             return;
         }
         if (interceptor.needsCredentials()) {
-            var unused = identify();
+            var _ = identify();
         } else {
             memory.trust();
         }
@@ -121,8 +121,7 @@ public abstract class CallContext implements RpcContext {
         if (delay == null) {
             handleNow(method, request, reply);
         } else {
-            var unused =
-                    delay.whenComplete(UnexpectedErrors.logged((done, failure) -> handleNow(method, request, reply)));
+            var _ = delay.whenComplete(UnexpectedErrors.logged((done, failure) -> handleNow(method, request, reply)));
         }
     }
 

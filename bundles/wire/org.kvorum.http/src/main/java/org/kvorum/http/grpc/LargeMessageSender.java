@@ -134,7 +134,7 @@ public final class LargeMessageSender implements AutoCloseable {
             Consumer<RpcException> rejected) {
         // Decides between sending and rejecting: only one of them can complete it.
         var begun = new CompletableFuture<Void>();
-        var unused = begun.whenComplete(UnexpectedErrors.logged((sent, reason) -> {
+        var _ = begun.whenComplete(UnexpectedErrors.logged((sent, reason) -> {
             if (reason != null) {
                 message.release();
                 rejected.accept(reason instanceof RpcException refusal ? refusal : errors.noMemoryForLargeResponses());

@@ -81,7 +81,7 @@ public final class Mounts {
     }
 
     private static Optional<RpcService> last(List<RpcService> services) {
-        return services.isEmpty() ? Optional.empty() : Optional.of(services.get(services.size() - 1));
+        return services.isEmpty() ? Optional.empty() : Optional.of(services.getLast());
     }
 
     private String put(String service, RpcMethod method) {

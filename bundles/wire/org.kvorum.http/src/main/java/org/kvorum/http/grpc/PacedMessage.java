@@ -98,7 +98,7 @@ public final class PacedMessage {
         } else if (polls * POLL_MILLIS >= (ready.getAsBoolean() ? TURN_TIMEOUT : READ_TIMEOUT).toMillis()) {
             fail(new RpcException(StatusCode.UNAVAILABLE, "timed out waiting for the client to read"));
         } else {
-            var unused = next.completeOnTimeout(true, POLL_MILLIS, TimeUnit.MILLISECONDS)
+            var _ = next.completeOnTimeout(true, POLL_MILLIS, TimeUnit.MILLISECONDS)
                     .whenComplete(UnexpectedErrors.logged((elapsed, failure) -> {
                         polls += Boolean.TRUE.equals(elapsed) ? 1 : 0;
                         advance();

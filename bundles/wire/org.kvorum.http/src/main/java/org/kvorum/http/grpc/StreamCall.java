@@ -56,7 +56,7 @@ final class StreamCall extends GrpcCall
         if (delay == null) {
             openNow();
         } else {
-            var unused = delay.whenComplete(UnexpectedErrors.logged((done, failure) -> openNow()));
+            var _ = delay.whenComplete(UnexpectedErrors.logged((done, failure) -> openNow()));
         }
     }
 

@@ -314,7 +314,7 @@ final class FrameWriter {
     /** Sends everything, and then ends the output. */
     void end() {
         flush();
-        var unused = connection.context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> endOutput());
+        var _ = connection.context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> endOutput());
     }
 
     /**
@@ -326,11 +326,11 @@ final class FrameWriter {
         var channel = connection.channel();
         var tls = channel.pipeline().get(SslHandler.class);
         if (tls != null) {
-            var unused = tls.closeOutbound();
+            var _ = tls.closeOutbound();
         } else if (channel instanceof DuplexChannel socket) {
-            var unused = socket.shutdownOutput();
+            var _ = socket.shutdownOutput();
         } else {
-            var unused = channel.close();
+            var _ = channel.close();
         }
     }
 
@@ -363,7 +363,7 @@ final class FrameWriter {
             flushNeeded = false;
             if (pendingChange < 0 && keptChange <= 0) {
                 // The channel charges next what the streams have written. First record that the client has read.
-                var unused = charge();
+                var _ = charge();
             }
             connection.context().flush();
         }

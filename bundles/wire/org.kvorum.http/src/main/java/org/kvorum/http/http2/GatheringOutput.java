@@ -84,9 +84,9 @@ final class GatheringOutput {
         // Clear first, because a write may cause events of the channel.
         clear();
         for (int i = 0; i < before.size(); i++) {
-            var unused = ctx.write(before.get(i), ctx.voidPromise());
+            var _ = ctx.write(before.get(i), ctx.voidPromise());
         }
-        var unused = ctx.write(copies, ctx.voidPromise());
+        var _ = ctx.write(copies, ctx.voidPromise());
     }
 
     /** Discards everything. */

@@ -235,7 +235,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         UnexpectedErrors.log("closing a client connection after an error", cause);
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 
     // ---- the end ----
@@ -268,21 +268,21 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             discardOutput();
             Frames.goAway(writer.out, lastStream, error.code(), String.valueOf(error.getMessage()));
             writer.flush();
-            var unused = context().close();
+            var _ = context().close();
         }
     }
 
     /** Closes the connection without notifying the client. */
     void close() {
         discardOutput();
-        var unused = context().close();
+        var _ = context().close();
     }
 
     /** Begins to close. With TLS, that can take seconds, during which no output may wait. */
     private void discardOutput() {
         closing = true;
         streams.values().forEach(Http2Stream::discardOutput);
-        var unused = writer.charge();
+        var _ = writer.charge();
     }
 
     // ---- events of the reader ----

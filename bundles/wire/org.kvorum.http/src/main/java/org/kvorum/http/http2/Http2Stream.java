@@ -355,7 +355,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     void clientDone() {
         clientDone = true;
         deliver();
-        var unused = use(receivedBytes());
+        var _ = use(receivedBytes());
     }
 
     /** Returns whether the call is complete or canceled. */
@@ -377,7 +377,7 @@ final class Http2Stream implements CallTransport, WebExchange {
             if (held != null && held.remaining() == 0) {
                 held = null;
             }
-            var unused = use(receivedBytes());
+            var _ = use(receivedBytes());
         }
         if (clientDone && held == null && !clientDoneReported && events != null && !over) {
             clientDoneReported = true;
@@ -503,7 +503,7 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     private void close() {
         over = true;
-        var unused = use(0);
+        var _ = use(0);
         held = null;
         discardOutput();
     }

@@ -71,7 +71,7 @@ final class PostponedCalls {
     private void awaitSocket(int length) {
         if (!connection.isClosing()) {
             // The listener may run in the middle of another write.
-            var unused = connection
+            var _ = connection
                     .context()
                     .writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(written -> connection.execute(() -> {

@@ -26,6 +26,6 @@ final class DateStamp extends ChannelOutboundHandlerAdapter {
         if (message instanceof HttpResponse response) {
             response.headers().set(HttpHeaderNames.DATE, DateFormatter.format(Date.from(clock.instant())));
         }
-        var unused = ctx.write(message, promise);
+        var _ = ctx.write(message, promise);
     }
 }

@@ -82,7 +82,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
         last = true;
         bodyComplete = true;
         headBytes = 0;
-        var unused = use(0);
+        var _ = use(0);
         return new HttpConnection(next, memory);
     }
 
@@ -119,8 +119,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Writes the last part of a response, or the whole response. Called on the thread that responds. */
     protected void finish(ChannelHandlerContext ctx, HttpObject part, boolean keepAlive) {
-        var unused =
-                ctx.writeAndFlush(part).addListener(keepAlive ? done -> answered(ctx) : ChannelFutureListener.CLOSE);
+        var _ = ctx.writeAndFlush(part).addListener(keepAlive ? done -> answered(ctx) : ChannelFutureListener.CLOSE);
     }
 
     @Override
@@ -206,14 +205,14 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private static void close(ChannelHandlerContext ctx) {
-        var unused = ctx.close();
+        var _ = ctx.close();
     }
 
     /** Responds to a malformed request and closes the connection, because the start of the next request is unknown. */
     private void refuse(ChannelHandlerContext ctx, FullHttpResponse response) {
         last = true;
         bodyComplete = true;
-        var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        var _ = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         var open = body;
         body = null;
         if (open != null) {
@@ -236,8 +235,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
         bodyComplete = false;
         last = !HttpUtil.isKeepAlive(request);
         if (HttpUtil.is100ContinueExpected(request)) {
-            var unused =
-                    ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            var _ = ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
         body = router.open(exchange);
     }
@@ -263,7 +261,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
                 }
                 if (content instanceof LastHttpContent) {
                     bodyComplete = true;
-                    var unused = use(0);
+                    var _ = use(0);
                     body.end();
                     if (respondedEarly) {
                         answered(ctx);
@@ -333,7 +331,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
                 encoder = raw;
                 chunkBytes = bytes;
                 inOrder(() -> {
-                    var unused = raw.write(ascii(Long.toHexString(bytes) + "\r\n"));
+                    var _ = raw.write(ascii(Long.toHexString(bytes) + "\r\n"));
                 });
             }
         }
@@ -359,7 +357,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
         public void write(HttpObject next) {
             answering = true;
             if (next instanceof HttpResponse) {
-                var unused = ctx.write(next, ctx.voidPromise());
+                var _ = ctx.write(next, ctx.voidPromise());
                 return;
             }
             var raw = encoder;

@@ -71,7 +71,7 @@ public final class HttpExchange {
             this.uri = new QueryStringDecoder(whole);
             this.host = whole.getRawAuthority() == null ? "" : whole.getRawAuthority();
         }
-        var unused = uri.path();
+        var _ = uri.path();
         this.connection = connection;
         this.request = request;
         this.output = output;

@@ -29,7 +29,7 @@ final class PageBody {
 
     private static void serve(WebPages pages, Request request) {
         try {
-            var unused = pages.respond(request)
+            var _ = pages.respond(request)
                     .thenAccept(response -> respond(request.exchange(), response))
                     .whenComplete((done, failure) -> {
                         if (failure != null) {

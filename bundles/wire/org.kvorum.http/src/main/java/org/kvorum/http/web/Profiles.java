@@ -124,7 +124,7 @@ public final class Profiles implements AutoCloseable {
                 EVENTS.forEach((event, setting) -> List.of("enabled=true", "stackTrace=true", setting)
                         .forEach(each -> arguments.add("+" + event + "#" + each)));
                 execute("jfrStart", arguments.toArray(String[]::new));
-                var unused = loop.schedule(duration, () -> end(exchange));
+                var _ = loop.schedule(duration, () -> end(exchange));
             } catch (JMException | IOException | RuntimeException e) {
                 recording.set(false);
                 exchange.text(500, "cannot record: " + e + "\n");

@@ -81,7 +81,7 @@ final class WebSocketBridge extends ChannelDuplexHandler {
         if (request.headers().containsValue(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, BEARER, false)) {
             response.headers().set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, BEARER);
         }
-        var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        var _ = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         if (!ctx.channel().isOpen()) {
             return;
         }
@@ -180,18 +180,18 @@ default -> {
                         ? new ContinuationWebSocketFrame(ends, 0, withoutLineEnd(line))
                         : new TextWebSocketFrame(ends, 0, withoutLineEnd(line));
                 inLine = !ends;
-                var unused = ctx.write(frame, last ? ctx.voidPromise() : promise);
+                var _ = ctx.write(frame, last ? ctx.voidPromise() : promise);
             } else {
                 line.release();
             }
             if (last) {
-                var unused = ctx.write(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE), promise);
+                var _ = ctx.write(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE), promise);
             }
         } else if (message instanceof HttpResponse) {
             // a WebSocket has no status and headers
             promise.trySuccess();
         } else {
-            var unused = ctx.write(message, promise);
+            var _ = ctx.write(message, promise);
         }
     }
 

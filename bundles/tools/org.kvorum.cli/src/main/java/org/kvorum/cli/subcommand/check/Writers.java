@@ -73,7 +73,7 @@ final class Writers implements AutoCloseable {
         long start = call.nanoTime();
         var put = rpc.call(ApiMethod.PUT, BlockingRpc.encode(request), CallOptions.within(BlockingClient.PATIENT));
         running.add(put);
-        var unused = put.whenComplete((response, failure) -> {
+        var _ = put.whenComplete((response, failure) -> {
             running.remove(put);
             if (failure == null) {
                 latencies.answered(call.nanoTime() - start);

@@ -56,7 +56,7 @@ final class QueueEntry implements AutoCloseable {
     /** Waits until this client is the first, and returns the current state of its key. On a failure it leaves. */
     RangeResponse awaitTurn() {
         var turn = queue.awaitTurn(contender);
-        var unused = stopped.thenRun(() -> turn.cancel(false));
+        var _ = stopped.thenRun(() -> turn.cancel(false));
         try {
             call.client().await(turn);
         } catch (KvorumException failure) {
@@ -87,7 +87,7 @@ final class QueueEntry implements AutoCloseable {
     }
 
     void leave() {
-        var unused = complete(() -> queue.leave(contender.key(), contender.createRevision()));
+        var _ = complete(() -> queue.leave(contender.key(), contender.createRevision()));
     }
 
     /** Makes a call that has to complete even after an interrupt. */

@@ -85,7 +85,7 @@ public final class RepairCommand {
                 .setToken(request.token())
                 .setTerm(found.cluster().status().orElseThrow().term())
                 .setRevision(cluster.lastWrite().lastRevision());
-        var unused = ask(call, found.endpoint(), ApiMethod.APPROVE_REPAIR, BlockingRpc.encode(approval.build()));
+        var _ = ask(call, found.endpoint(), ApiMethod.APPROVE_REPAIR, BlockingRpc.encode(approval.build()));
         QuorumRecovery.say(call, "", "Approved. 'kvorumctl doctor' shows the progress of " + name + ".");
         return 0;
     }

@@ -65,7 +65,7 @@ final class LeaseKeepAlive implements CommandHandler {
                     () -> CompletableFuture.completedFuture(null),
                     rpc.scheduler());
             renewals.from(() -> {}, lease::abandon);
-            var unused = lease.lost().thenRun(renewals::complete);
+            var _ = lease.lost().thenRun(renewals::complete);
             call.execution().stop().onStop(renewals::close);
             for (var next = renewals.next(); next.isPresent(); next = renewals.next()) {
                 call.show(LeaseGrantReply.of(next.get()));

@@ -58,7 +58,7 @@ final class InteractiveWatch {
             return end;
         }
         // clear the flag: the interrupt was meant for the input, not for the caller of the command
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         return failure;
     }
 
