@@ -24,28 +24,31 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
           fetch-depth: 0
       # It cannot run on this machine, so it comes before the JDK that builds.
       - id: arm64
-        uses: actions/setup-java@v4
+        uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
           architecture: aarch64
-      # The last one builds; members run on the other one.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: |
-            25
-            17
-      - uses: actions/setup-go@v5
+          java-version: 25
+      - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.27'
           cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -57,12 +60,12 @@ jobs:
           ARM64: ${{ steps.arm64.outputs.path }}
         run: |
           sudo cp -R . /kvorum
-          sudo -H env "PATH=$PATH" "KVORUM_JAVA_HOME=$JAVA_HOME_25_X64" "KVORUM_ARM64_JAVA_HOME=$ARM64" \
-            "JAVA_HOME=$JAVA_HOME" /kvorum/itests/gate --minutes "$MINUTES" --seed "$SEED" ${STEPS:+"$STEPS"}
+          sudo -H env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "KVORUM_ARM64_JAVA_HOME=$ARM64" \
+            /kvorum/itests/gate --minutes "$MINUTES" --seed "$SEED" ${STEPS:+"$STEPS"}
       - if: always()
         run: sudo chmod -R a+rX /kvorum
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: gate
           path: |

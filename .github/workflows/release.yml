@@ -24,31 +24,28 @@ jobs:
     outputs:
       sums: ${{ steps.sums.outputs.sums }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       # It cannot run on this machine, so it comes before the JDK that builds.
       - id: arm64
-        uses: actions/setup-java@v4
+        uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
           architecture: aarch64
-      # The last one builds; the image gets the other one.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: |
-            25
-            17
+          java-version: 25
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user
       - env:
           KVORUM_ARM64_JAVA_HOME: ${{ steps.arm64.outputs.path }}
-        run: KVORUM_JAVA_HOME="$JAVA_HOME_25_X64" distro/release --output staged "${GITHUB_REF_NAME#v}"
+        run: distro/release --output staged "${GITHUB_REF_NAME#v}"
       - id: sums
         run: echo "sums=$(base64 -w 0 staged/SHA256SUMS)" >>"$GITHUB_OUTPUT"
       - run: distro/image/test-arm64 staged/kvorum-*-image-arm64.tar staged/kvorum-*-rocksdb.jar
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: unsigned
           path: |
@@ -62,13 +59,13 @@ jobs:
     outputs:
       sums: ${{ steps.sums.outputs.sums }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: distro/release --output staged "${GITHUB_REF_NAME#v}"
       - id: sums
         run: echo "sums=$(base64 -w 0 staged/SHA256SUMS)" >>"$GITHUB_OUTPUT"
@@ -78,15 +75,16 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.27'
+          check-latest: true
           cache: false
-      - run: go install github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.2.2
-      - uses: actions/download-artifact@v4
+      - run: go install github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.7.1
+      - uses: actions/download-artifact@v8
         with:
           name: unsigned
           path: staged
@@ -99,12 +97,12 @@ jobs:
     timeout-minutes: 20
     environment: release
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
           sparse-checkout: /distro/sign
           sparse-checkout-cone-mode: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: unsigned
           path: staged
@@ -130,7 +128,7 @@ jobs:
           trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
           printf '%s\n' "$GPG_KEY" | gpg --batch --import
           distro/sign "$(gpg --list-secret-keys --with-colons | awk -F: '$1 == "fpr" { print $10; exit }')" staged
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: kvorum-${{ github.ref_name }}
           path: |

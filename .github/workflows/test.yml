@@ -13,28 +13,29 @@ permissions:
 
 jobs:
   test:
-    name: JDK ${{ matrix.java }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
-      # Go builds etcd and h2spec.
-      - uses: actions/setup-go@v5
+      # Go builds etcd, h2spec and Staticcheck.
+      - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.27'
           cache: false
-      - uses: actions/cache@v4
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cache/kvorum/etcd
@@ -45,12 +46,11 @@ jobs:
           init-shell: none
       # Otherwise, Ubuntu refuses the user namespaces in which the commands of the docs are tested.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      # Without this variable, members would run on the newest tested JDK of the machine, as in the default tier.
-      - run: KVORUM_JAVA_HOME="$JAVA_HOME" .ci/run
+      - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
-          name: reports-${{ matrix.java }}
+          name: reports
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
@@ -69,13 +69,13 @@ jobs:
         shell: bash
     steps:
       - run: git config --global core.longpaths true
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: >-
           ./mvnw -B -ntp -Pquick -pl distro,:org.kvorum.junit -am package
