@@ -7,7 +7,8 @@ const { Etcd3, EtcdLockFailedError } = require('etcd3');
 
 const { PASSWORD, CA, CERTIFICATE } = process.env;
 const client = new Etcd3({
-  hosts: process.argv.slice(2),
+  // grpc-js sends the host as the TLS server name, for which Node.js 26 refuses an IP address.
+  hosts: process.argv.slice(2).map(url => url.replace('https://127.0.0.1:', 'https://localhost:')),
   auth: PASSWORD && { username: 'root', password: PASSWORD },
   credentials: CERTIFICATE && {
     rootCertificate: readFileSync(CA),
