@@ -159,14 +159,20 @@ final class WebSocketBridge extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         switch (message) {
-case CloseWebSocketFrame close -> var unused = ctx.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
-case PingWebSocketFrame ping -> var unused = ctx.writeAndFlush(new PongWebSocketFrame(ping.content()));
-case WebSocketFrame frame when !(message instanceof PongWebSocketFrame) -> ctx.fireChannelRead(new DefaultHttpContent(frame.content()));
-default -> {
-// a pong, or the end of the upgrade request
-            ReferenceCountUtil.release(message);
-}
-}
+            case CloseWebSocketFrame close -> {
+                var _ = ctx.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
+            }
+            case PingWebSocketFrame ping -> {
+                var _ = ctx.writeAndFlush(new PongWebSocketFrame(ping.content()));
+            }
+            case WebSocketFrame frame
+            when !(message instanceof PongWebSocketFrame) ->
+                ctx.fireChannelRead(new DefaultHttpContent(frame.content()));
+            default -> {
+                // a pong, or the end of the upgrade request
+                ReferenceCountUtil.release(message);
+            }
+        }
     }
 
     @Override
