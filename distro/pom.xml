@@ -551,6 +551,7 @@
                   <arg file="${kvorum.runtime}"/>
                 </exec>
                 <mkdir dir="${kvorum.runtime}"/>
+                <mkdir dir="${kvorum.deb}/etc/ca-certificates/update.d"/>
                 <mkdir dir="${kvorum.deb}/usr/bin"/>
                 <condition property="has.links">
                   <os family="unix"/>

@@ -10,6 +10,14 @@
     <format>tar</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <files>
+    <file>
+      <source>${project.basedir}/deb/update-trust</source>
+      <outputDirectory>etc/ca-certificates/update.d</outputDirectory>
+      <destName>kvorum</destName>
+      <fileMode>0755</fileMode>
+    </file>
+  </files>
   <fileSets>
     <fileSet>
       <directory>${kvorum.deb}</directory>
@@ -62,6 +70,8 @@
         <exclude>bin/*</exclude>
         <exclude>lib/jexec</exclude>
         <exclude>lib/jspawnhelper</exclude>
+        <!-- the CAs of the build machine; update-trust writes those of the server -->
+        <exclude>lib/security/cacerts</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -53,16 +53,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-        <configuration>
-          <!-- It reads the JDK's own property for the trust store. -->
-          <excludes>
-            <exclude>**/SystemTrust.class</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
       <!-- After bnd. An application may have another version of Bouncy Castle. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -20,10 +20,6 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.spi</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.tls</artifactId>
-    </dependency>
     <!-- the SDK is inside the bundle; sts is for the credentials of a web identity -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -112,7 +112,9 @@ final class ArchivesTest {
                         .as("%s", entry)
                         .isEqualTo(
                                 entry.isDirectory()
-                                                || entry.name().matches(".*/(bin/.*|runtime/lib/(jexec|jspawnhelper))")
+                                                || entry.name()
+                                                        .matches(
+                                                                ".*/(bin/.*|update.d/kvorum|runtime/lib/(jexec|jspawnhelper))")
                                         ? "rwxr-xr-x"
                                         : ofData);
             });
@@ -157,7 +159,7 @@ final class ArchivesTest {
                     .contains("\nNoNewPrivileges=yes\n", "\nRestrictSUIDSGID=yes\n", "\nRemoveIPC=yes\n")
                     .doesNotContain("DynamicUser", "/opt/", "/etc/default", "create-caches", "ETCD_AUTO_REPAIR");
         }
-        assertThat(text("conffiles")).isEqualTo("/etc/kvorum/kvorum.env\n");
+        assertThat(text("conffiles")).isEqualTo("/etc/ca-certificates/update.d/kvorum\n/etc/kvorum/kvorum.env\n");
         assertThat(names(laidDown)).contains("./etc/kvorum/kvorum.env");
     }
 
@@ -185,6 +187,13 @@ final class ArchivesTest {
         assertThat(laidDown).noneMatch(entry -> entry.name().contains("/lib/cache"));
         assertThat(text("postinst")).contains("kvorum create-caches", "triggered", "--reuid kvorum-training");
         assertThat(text("triggers")).contains("interest-noawait /usr/lib/jvm");
+    }
+
+    @Test
+    void packageTrustsTheCasOfTheServerAndNotThoseOfTheBuilder() {
+        assertThat(laidDown).noneMatch(entry -> entry.name().endsWith("/cacerts"));
+        assertThat(names(laidDown)).contains("./etc/ca-certificates/update.d/kvorum");
+        assertThat(text("postinst")).contains("/etc/ca-certificates/update.d/kvorum");
     }
 
     @Test

@@ -19,7 +19,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.kvorum.spi.backup.ObjectStore;
 import org.kvorum.spi.backup.StoredObject;
-import org.kvorum.tls.SystemTrust;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -49,14 +48,12 @@ final class S3Objects implements ObjectStore {
     private final AbortableHttp http;
     private final S3Client client;
 
-    private S3Objects(S3Location location) throws IOException {
+    private S3Objects(S3Location location) {
         this.location = location;
-        var trusted = SystemTrust.managers(System.getenv());
         this.timer = newTimer();
         this.http = new AbortableHttp(UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
                 .socketTimeout(READ_TIMEOUT)
-                .tlsTrustManagersProvider(() -> trusted)
                 .build());
         var builder = S3Client.builder()
                 .httpClient(http)
