@@ -236,14 +236,12 @@ public final class LeaderLeases {
         }
 
         private void answered(@Nullable PeerLeaseResponse reply, @Nullable Throwable failure) {
-            if (failure != null || reply == null) {
-                again(ErrorCode.TIMEOUT);
-            } else if (reply instanceof PeerLeaseResponse.Behind) {
-                again(ErrorCode.TIMEOUT_WAIT_APPLIED);
-            } else if (reply instanceof PeerLeaseResponse.Refused) {
-                again(ErrorCode.NOT_PRIMARY_LESSOR);
-            } else {
-                response.complete(reply);
+            switch (reply) {
+                case null -> again(ErrorCode.TIMEOUT);
+                case PeerLeaseResponse.Behind _ -> again(ErrorCode.TIMEOUT_WAIT_APPLIED);
+                case PeerLeaseResponse.Refused _ -> again(ErrorCode.NOT_PRIMARY_LESSOR);
+                case PeerLeaseResponse.Renewed _, PeerLeaseResponse.Alive _, PeerLeaseResponse.NotFound _ ->
+                    response.complete(reply);
             }
         }
 
