@@ -129,8 +129,8 @@
   </feature>
   <feature name="kvorum-boringssl" version="${project.version}" description="Faster TLS, only for Linux on x86-64">
     <!-- Elsewhere the fragment does not attach, and Karaf would refresh Netty at each later installation. -->
-    <bundle>mvn:io.netty/netty-tcnative-boringssl-static/2.0.86.Final/jar/linux-x86_64</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.86.Final</bundle>
+    <bundle>mvn:io.netty/netty-tcnative-boringssl-static/2.0.87.Final/jar/linux-x86_64</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.87.Final</bundle>
     <!-- end of BoringSSL -->
   </feature>
   <feature name="kvorum-aarch64" version="${project.version}" description="Native sockets (epoll) for Linux on ARM64">
@@ -143,7 +143,7 @@
     <feature prerequisite="true">wrap</feature>
     <feature>scr</feature>
     <!-- All except those that Karaf already has; the same command updates them. -->
-    <bundle dependency="true">mvn:com.google.code.gson/gson/2.14.0</bundle>
+    <bundle dependency="true">mvn:com.google.code.gson/gson/2.15.0</bundle>
     <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.22.Final</bundle>
@@ -155,9 +155,9 @@
     <bundle dependency="true">mvn:io.netty/netty-transport-classes-epoll/4.2.22.Final</bundle>
     <bundle>mvn:io.netty/netty-transport-native-epoll/4.2.22.Final/jar/linux-x86_64</bundle>
     <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:com.nimbusds/nimbus-jose-jwt/10.10</bundle>
-    <bundle dependency="true">mvn:com.google.protobuf/protobuf-java/4.36.2</bundle>
-    <bundle dependency="true">wrap:mvn:com.google.protobuf/protobuf-java-util/4.36.2$overwrite=merge&amp;Import-Package=com.google.protobuf;version=4.36.2,com.google.gson.*</bundle>
+    <bundle dependency="true">mvn:com.nimbusds/nimbus-jose-jwt/10.11.2</bundle>
+    <bundle dependency="true">mvn:com.google.protobuf/protobuf-java/4.37.1</bundle>
+    <bundle dependency="true">wrap:mvn:com.google.protobuf/protobuf-java-util/4.37.1$overwrite=merge&amp;Import-Package=com.google.protobuf;version=4.37.1,com.google.gson.*</bundle>
     <bundle dependency="true">mvn:org.snakeyaml/snakeyaml-engine/3.2</bundle>
     <!-- end of the libraries -->
   </feature>
