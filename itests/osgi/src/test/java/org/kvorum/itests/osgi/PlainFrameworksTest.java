@@ -2,7 +2,6 @@
 package org.kvorum.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,9 +30,6 @@ class PlainFrameworksTest {
 
     @Test
     void bndResolvesAndRunsAMember() throws Exception {
-        assumeThat(Runtime.version().feature())
-                .as("a JDK on which the launcher of bnd 7.1 runs")
-                .isLessThan(24);
         var seat = Seat.at("127.0.0.1", directory, "a");
         var settings = seat.properties().entrySet().stream()
                 .map(entry -> entry.getKey() + "='" + entry.getValue() + "'")
