@@ -79,6 +79,52 @@
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>java-25</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <skip>${test.defaultTier}</skip>
+              <resources>
+                <resource>
+                  <directory>java-25/etc</directory>
+                </resource>
+              </resources>
+              <outputDirectory>${project.build.directory}/etc</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- With custom.properties from java-25, these files tell the resolver what Karaf's system bundle provides. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>karaf</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <skip>${test.defaultTier}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.karaf</groupId>
+                  <artifactId>apache-karaf</artifactId>
+                  <version>${karaf.version}</version>
+                  <type>zip</type>
+                  <includes>*/etc/config.properties,*/etc/jre.properties</includes>
+                  <outputDirectory>${project.build.directory}/etc</outputDirectory>
+                  <fileMappers>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -121,9 +167,9 @@
                 <descriptor>mvn:org.apache.karaf.features/standard/${karaf.version}/xml/features</descriptor>
                 <descriptor>file:${project.build.directory}/features.xml</descriptor>
               </descriptors>
-              <distribution>org.apache.karaf:apache-karaf-minimal</distribution>
-              <karafVersion>${karaf.version}</karafVersion>
-              <javase>25</javase>
+              <configuration>${project.baseUri}target/etc/config.properties</configuration>
+              <featureProcessingInstructions>java-25/etc/org.apache.karaf.features.xml</featureProcessingInstructions>
+              <javase>${maven.compiler.release}</javase>
               <framework>
                 <feature>framework</feature>
               </framework>
