@@ -20,8 +20,6 @@
     <!-- The whole module belongs to the full tier. JUnit 4 has no tags. -->
     <skipITs>${test.defaultTier}</skipITs>
     <mdep.skip>${test.defaultTier}</mdep.skip>
-    <!-- The newest tested version. The example in itests/examples runs the version of the root POM. -->
-    <karaf.runtime.version>4.4.10</karaf.runtime.version>
   </properties>
 
   <dependencies>
@@ -187,7 +185,7 @@
                 <artifactItem>
                   <groupId>org.apache.karaf</groupId>
                   <artifactId>apache-karaf</artifactId>
-                  <version>${karaf.runtime.version}</version>
+                  <version>${karaf.version}</version>
                   <type>zip</type>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <destFileName>karaf.zip</destFileName>
@@ -208,9 +206,9 @@
           <failIfNoTests>true</failIfNoTests>
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
-            <karaf.version>${karaf.runtime.version}</karaf.version>
+            <karaf.version>${karaf.version}</karaf.version>
             <kvorum.version>${project.version}</kvorum.version>
-            <page>${kvorum.root}/docs/extend/osgi.md</page>
+            <root>${kvorum.root}</root>
             <repository.local>${settings.localRepository}</repository.local>
           </systemPropertyVariables>
         </configuration>
@@ -225,17 +223,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The shell of Karaf 4.4 does not work on these JDKs. Pax Exam would report a failed assumption as a success. -->
-    <profile>
-      <id>too-new-for-karaf</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <skipITs>true</skipITs>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -15,7 +15,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ public class FeaturesIT {
     private final List<String> stopped = new CopyOnWriteArrayList<>();
 
     @Configuration
-    public Option[] karaf() {
+    public Option[] karaf() throws IOException {
         return KarafOptions.all();
     }
 
@@ -140,20 +139,19 @@ public class FeaturesIT {
     }
 
     /** Runs a line as the user of Karaf's terminal. */
-    @SuppressWarnings("removal") // Karaf 4.4 reads the roles from there
     private static String shell(String line) throws Exception {
         var sessions = new ServiceTracker<>(context(), SessionFactory.class, null);
         sessions.open();
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         var roles = Set.of(new RolePrincipal("admin"), new RolePrincipal("manager"), new RolePrincipal("viewer"));
-        PrivilegedExceptionAction<Object> command = () -> {
+        Callable<Object> command = () -> {
             var factory = (SessionFactory) sessions.waitForService(TIMEOUT.toMillis());
             try (var session = factory.create(InputStream.nullInputStream(), out, out)) {
                 return session.execute(line);
             }
         };
-        var task = new FutureTask<>(() -> Subject.doAs(new Subject(true, roles, Set.of(), Set.of()), command));
+        var task = new FutureTask<>(() -> Subject.callAs(new Subject(true, roles, Set.of(), Set.of()), command));
         new Thread(task).start();
         try {
             var result = task.get();

@@ -9,8 +9,11 @@ import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.editConfi
 import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.karafDistributionConfiguration;
 import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.keepRuntimeFolder;
 import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.logLevel;
+import static org.ops4j.pax.exam.karaf.options.KarafDistributionOption.replaceConfigurationFile;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +27,7 @@ final class KarafOptions {
 
     private KarafOptions() {}
 
-    static Option[] all() {
+    static Option[] all() throws IOException {
         var version = System.getProperty("karaf.version");
         var options = new ArrayList<>(List.of(
                 karafDistributionConfiguration()
@@ -55,6 +58,7 @@ final class KarafOptions {
                 vmOptions(
                         "-XX:TieredStopAtLevel=1",
                         // what Karaf needs of the options in its start script
+                        "--enable-native-access=ALL-UNNAMED",
                         "--add-opens=java.base/java.security=ALL-UNNAMED",
                         "--add-opens=java.base/java.net=ALL-UNNAMED",
                         "--add-opens=java.base/java.lang=ALL-UNNAMED",
@@ -65,11 +69,14 @@ final class KarafOptions {
                         "--patch-module=java.xml=lib/endorsed/org.apache.karaf.specs.java.xml-" + version + ".jar",
                         "-classpath",
                         "lib/jdk9plus/*" + File.pathSeparator + "lib/boot/*")));
+        try (var files = Files.newDirectoryStream(Path.of(System.getProperty("root"), "distro/karaf/java-25/etc"))) {
+            files.forEach(file -> options.add(replaceConfigurationFile("etc/" + file.getFileName(), file.toFile())));
+        }
         var ports = FreePorts.of(Page.PORTS.size());
         for (int i = 0; i < ports.length; i++) {
             System.setProperty(Page.PORTS.get(i), String.valueOf(ports[i]));
         }
-        for (var names : List.of(Page.PORTS, List.of("page", "kvorum.version"))) {
+        for (var names : List.of(Page.PORTS, List.of("root", "kvorum.version"))) {
             names.forEach(name -> options.add(systemProperty(name).value(System.getProperty(name))));
         }
         Page.blocks("properties").get(0).lines().forEach(line -> {

@@ -17,20 +17,30 @@ final class Page {
 
     /** Returns the blocks of code in a language. */
     static List<String> blocks(String language) {
+        var text = text().replaceAll("(?<=kvorum-features/)[^/]+", System.getProperty("kvorum.version"));
+        return blocks(
+                language,
+                Pattern.compile("(?<=localhost:)\\d+")
+                        .matcher(text)
+                        .replaceAll(port -> System.getProperty("port." + port.group())));
+    }
+
+    private static List<String> blocks(String language, String text) {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-                .matcher(text())
+                .matcher(text)
                 .results()
                 .map(block -> block.group(1))
                 .toList();
     }
 
+    /** Returns the commands that prepare Karaf for Java 25. */
+    static String preparation() {
+        return blocks("shell", text()).getFirst();
+    }
+
     private static String text() {
         try {
-            var text = Files.readString(Path.of(System.getProperty("page")))
-                    .replaceAll("(?<=kvorum-features/)[^/]+", System.getProperty("kvorum.version"));
-            return Pattern.compile("(?<=localhost:)\\d+")
-                    .matcher(text)
-                    .replaceAll(port -> System.getProperty("port." + port.group()));
+            return Files.readString(Path.of(System.getProperty("root"), "docs/extend/osgi.md"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
