@@ -85,7 +85,7 @@
               <artifactItems>
                 <artifactItem>
                   <groupId>org.apache.karaf</groupId>
-                  <artifactId>apache-karaf-minimal</artifactId>
+                  <artifactId>apache-karaf</artifactId>
                   <version>${karaf.version}</version>
                   <type>zip</type>
                   <outputDirectory>${project.build.directory}/karaf</outputDirectory>

@@ -29,6 +29,7 @@ final class KarafCluster implements AutoCloseable {
     static final String EXAMPLE = "examples/karaf-cluster";
     static final List<String> NAMES = List.of("n1", "n2", "n3");
 
+    private static final String KARAF_FILES = "distro/karaf/java-25";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     final Network network = new Network();
@@ -49,6 +50,9 @@ final class KarafCluster implements AutoCloseable {
     KarafCluster(String electionTimeout) throws IOException {
         this.electionTimeout = electionTimeout;
         Directories.copy(Checkout.setting("root").resolve(EXAMPLE), example);
+        Directories.copy(
+                Checkout.setting("root").resolve(KARAF_FILES),
+                checkout.directory().resolve(KARAF_FILES));
         for (int i = 0; i < NAMES.size(); i++) {
             network.listen(
                     NAMES.get(i),
@@ -62,7 +66,8 @@ final class KarafCluster implements AutoCloseable {
     String run(String arguments) throws IOException, InterruptedException {
         return checkout.run("""
                 export CLUSTER_DIR= ELECTION_TIMEOUT=%s CLIENT_PORTS='%s' PEER_PORTS='%s' ADVERTISED_PEER_PORTS='%s'
-                export SSH_PORTS='%s' FRAMEWORKS='%s' REPOSITORIES='%s@id=built@snapshots,%s@id=local'
+                export SSH_PORTS='%s' FRAMEWORKS='felix equinox equinox'
+                export REPOSITORIES='%s@id=built@snapshots,%s@id=local'
                 %s/cluster %s
                 """.formatted(
                         electionTimeout,
@@ -70,8 +75,6 @@ final class KarafCluster implements AutoCloseable {
                         words(peerPorts),
                         words(proxyPorts),
                         words(sshPorts),
-                        // The script downloads Equinox.
-                        Checkout.isOffline() ? "" : "felix equinox equinox",
                         Checkout.setting("repository.built").toUri(),
                         Checkout.setting("repository.local").toUri(),
                         EXAMPLE,

@@ -4,7 +4,6 @@ package org.kvorum.itests.examples;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.kvorum.itests.examples.KarafCluster.NAMES;
 import static org.kvorum.itests.examples.KarafCluster.base64;
 import static org.kvorum.itests.examples.KarafCluster.fields;
@@ -69,9 +68,6 @@ final class KarafClusterExampleTest {
     @Test
     @Timeout(3600)
     void theSingletonFailsOverAndTheConfigurationsConverge() throws Exception {
-        assumeThat(Runtime.version().feature())
-                .as("a JDK on which Karaf 4.4 runs")
-                .isLessThan(23);
         assertThat(cluster.example.resolve("pom.xml"))
                 .content()
                 .contains("<karaf.version>" + System.getProperty("karaf.version") + "<")
@@ -229,7 +225,7 @@ final class KarafClusterExampleTest {
         // A process that is paused with the lock of the database would block its successor.
         try (var database =
                 new RandomAccessFile(cluster.directory.resolve("database").toFile(), "rw")) {
-            var unused = database.getChannel().lock();
+            var _ = database.getChannel().lock();
             cluster.run("pause " + old.name());
             var status = Path.of("/proc", cluster.pid(old.name()), "status");
             cluster.await(
