@@ -18,7 +18,7 @@
   <properties>
     <kvorum.home>${project.build.directory}/kvorum</kvorum.home>
     <kvorum.deb>${project.build.directory}/deb</kvorum.deb>
-    <!-- The package has a runtime that is made from the JDK of the build, and so it has the architecture of that JDK. -->
+    <!-- The package's runtime is made from the JDK of the build, which decides its architecture. -->
     <kvorum.runtime>${project.build.directory}/runtime</kvorum.runtime>
     <kvorum.architecture>${os.arch}</kvorum.architecture>
     <kvorum.pages>${project.build.directory}/pages</kvorum.pages>

@@ -35,6 +35,21 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/karaf/java-25</directory>
+      <outputDirectory>karaf</outputDirectory>
+      <excludes>
+        <exclude>bin/**</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/karaf/java-25/bin</directory>
+      <outputDirectory>karaf/bin</outputDirectory>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>${kvorum.pages}</directory>
       <outputDirectory>/</outputDirectory>
       <fileMode>0644</fileMode>

@@ -38,6 +38,8 @@ public class SwapIT extends ContainerFixture {
     private final Dictionary<String, String> sideFlags = FrameworkUtil.asDictionary(new HashMap<>());
     private final Semaphore written = new Semaphore(0);
     private final AtomicBoolean done = new AtomicBoolean();
+
+    @SuppressWarnings("this-escape") // the task runs only in a test
     private final FutureTask<List<String>> writer = new FutureTask<>(this::write);
 
     @Configuration

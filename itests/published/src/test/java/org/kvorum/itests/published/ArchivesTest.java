@@ -51,6 +51,7 @@ final class ArchivesTest {
                         top + "conf/kvorum.yml",
                         top + "docs/operate/cluster.md",
                         top + "index.xml",
+                        top + "karaf/bin/setenv",
                         top + "lib/kvorum.jar",
                         top + "plugins/README",
                         top + "systemd/kvorum.service");
