@@ -157,5 +157,17 @@
         <filtering>true</filtering>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <configuration>
+          <!-- Only a deprecated constructor of URL keeps the protocol handler of an application's class loader. -->
+          <excludes>
+            <exclude>**/Libraries$Library.class</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>
