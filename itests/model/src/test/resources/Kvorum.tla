@@ -7,12 +7,13 @@
      2. A read request counts as its sender's confirmation      ConfirmedReadsAreFresh
      3. Closed connections start an election at once            EarlyVote
      4. The commit index is saved only with other data          Save, Crash
+     5. A change in the log commits the previous one            Implied, CutWrite
 
    As in etcd, a change of the membership takes effect when a member applies it. Every member that is no voter is a learner. A member
    acknowledges a write when it applies the entry, so a read is fresh if it sees every index that any member has applied.
 
-   Raft itself is simplified: an election is one step, a follower takes the leader's whole log in one step, and entries are durable at
-   once. The simulator covers what lies between these steps. *)
+   Raft itself is simplified: an election is one step, a follower takes any first part of the leader's log in one step, and entries
+   are durable at once, unless a crash cuts that write. The simulator covers what lies between these steps. *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS Members, MaxTerm, MaxEntries, MaxCrashes,
@@ -33,6 +34,7 @@ VARIABLES term,
 vars == <<term, leaders, log, commit, saved, applied, acknowledged, asked, crashes>>
 
 Max(a, b) == IF a < b THEN b ELSE a
+Min(a, b) == IF a < b THEN a ELSE b
 Last(m) == Len(log[m])
 TermAt(m, n) == IF n = 0 THEN 1 ELSE log[m][n].term
 VotersAt(m, n) == IF n = 0 THEN InitialMembers ELSE log[m][n].voters
@@ -52,9 +54,7 @@ Init ==
 
 (* Rule 4: members that sync entries, a term or a vote save their commit index with them. A new commit index alone is not synced.
    After the last crash, the disk no longer matters. *)
-Save(syncing, index) ==
-    saved' = [m \in Members |->
-        IF m \in syncing /\ crashes < MaxCrashes /\ Mistake # "the commit index is not saved with entries" THEN index[m] ELSE saved[m]]
+Save(syncing, index) == saved' = [m \in Members |-> IF m \in syncing /\ crashes < MaxCrashes THEN index[m] ELSE saved[m]]
 
 EnterTerm(some, next) ==
     /\ term' = [m \in Members |-> IF m \in some THEN next ELSE term[m]]
@@ -72,13 +72,23 @@ Propose(m) ==
     /\ Save({m}, commit)
     /\ UNCHANGED <<term, leaders, commit, applied, acknowledged, asked, crashes>>
 
+(* The log of a follower that has taken the leader's entries up to n. Entries that it has already do not shorten it. *)
+Taken(m, to, n) == IF n <= Last(to) /\ TermAt(to, n) = TermAt(m, n) THEN log[to] ELSE SubSeq(log[m], 1, n)
+
+(* Rule 5: RaftLog.put. The index of the last change but one, or 0. *)
+Implied(entries) ==
+    LET changes == {n \in 1 .. Len(entries) : entries[n].voters # (IF n = 1 THEN InitialMembers ELSE entries[n - 1].voters)}
+        followed == {n \in changes : \E later \in changes : n < later}
+    IN IF followed = {} \/ Mistake = "a change commits nothing" THEN 0 ELSE CHOOSE n \in followed : \A other \in followed : other <= n
+
 Replicate(m, to) ==
     /\ m \in leaders /\ to # m /\ term[to] <= term[m]
     /\ EnterTerm({to}, term[m])
     /\ leaders' = leaders \ {to}
-    /\ log' = [log EXCEPT ![to] = log[m]]
-    /\ commit' = [commit EXCEPT ![to] = Max(@, commit[m])]
-    /\ Save(IF log[to] # log[m] \/ term[to] # term[m] THEN {to} ELSE {}, commit')
+    /\ \E n \in 0 .. Last(m) :
+        /\ log' = [log EXCEPT ![to] = Taken(m, to, n)]
+        /\ commit' = [commit EXCEPT ![to] = Max(Max(@, Min(n, commit[m])), Implied(log'[to]))]
+    /\ Save(IF log'[to] # log[to] \/ term[to] # term[m] THEN {to} ELSE {}, commit')
     /\ UNCHANGED <<applied, acknowledged, crashes>>
 
 Commit(m) ==
@@ -115,18 +125,38 @@ Elect(m) ==
     /\ UNCHANGED <<commit, applied, acknowledged, crashes>>
 
 (* The database is written behind, so it may have lost any number of applied entries. *)
-Crash(m) ==
+Restart(m) ==
     /\ crashes < MaxCrashes /\ crashes' = crashes + 1
     /\ \E kept \in 0 .. applied[m] :
         /\ applied' = [applied EXCEPT ![m] = kept]
-        /\ commit' = [commit EXCEPT ![m] = Max(saved[m], kept)]
+        /\ commit' = [commit EXCEPT ![m] = Max(Max(saved[m], kept), Implied(log'[m]))]
     /\ saved' = IF crashes' = MaxCrashes THEN [v \in Members |-> 0] ELSE saved
     /\ leaders' = leaders \ {m}
-    /\ UNCHANGED <<term, log, acknowledged, asked>>
+    /\ UNCHANGED acknowledged
 
-Next == \E m \in Members : Propose(m) \/ Commit(m) \/ Apply(m) \/ Elect(m) \/ Crash(m) \/ \E to \in Members : Replicate(m, to)
+Crash(m) == UNCHANGED <<term, log, asked>> /\ Restart(m)
+
+(* A follower crashes within a write. It keeps any first part of the entries, but not the commit index, which is written after them.
+   It restarts in the term of its last entry, if that is later than the saved one. *)
+CutWrite(m, to) ==
+    /\ m \in leaders /\ to # m /\ term[to] <= term[m]
+    /\ \E n \in 1 .. Last(m) :
+        /\ log' = [log EXCEPT ![to] = Taken(m, to, n)]
+        /\ EnterTerm({to}, Max(term[to], TermAt(m, n)))
+    /\ Restart(to)
+
+Next ==
+    \E m \in Members :
+        \/ Propose(m) \/ Commit(m) \/ Apply(m) \/ Elect(m) \/ Crash(m)
+        \/ \E to \in Members : Replicate(m, to) \/ CutWrite(m, to)
 
 Spec == Init /\ [][Next]_vars
+
+(* A constraint for a shorter search: the first leader makes all changes first, and no election comes before the crash. *)
+ChangesFirst ==
+    /\ \A m \in Members : Changes(m, 1, Min(MaxChanges, Last(m))) = 1 .. Min(MaxChanges, Last(m))
+    /\ crashes = 0 => \A m \in Members : term[m] = 1
+    /\ crashes > 0 => \E m \in Members : MaxChanges <= Last(m)
 
 -----------------------------------------------------------------------------
 

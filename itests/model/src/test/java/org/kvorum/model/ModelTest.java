@@ -43,16 +43,20 @@ final class ModelTest {
         assertThat(check(initialMembers, 2, 0, mistake)).contains("Invariant " + invariant + " is violated");
     }
 
+    @Test
+    void aCutWriteHidesNoChange() throws Exception {
+        assertThat(checkChanges("none")).contains("No error has been found");
+        assertThat(checkChanges("a change commits nothing")).contains("Invariant OneLeaderInATerm is violated");
+    }
+
     /** Run this after a change of the model. */
     @Test
     @EnabledIfSystemProperty(
             named = "kvorum.model.crashes",
             matches = "true",
             disabledReason = "takes minutes: run with -Dkvorum.model.crashes=true")
-    void theCommitIndexMayBeSavedLateButNotLaterThanTheNextEntries() throws Exception {
+    void theRulesHoldWithAnyCrash() throws Exception {
         assertThat(check("a", 3, 1, "none")).contains("No error has been found");
-        assertThat(check("a", 3, 1, "the commit index is not saved with entries"))
-                .contains("Invariant OneLeaderInATerm is violated");
     }
 
     @Test
@@ -87,12 +91,22 @@ final class ModelTest {
 
     private String check(String initialMembers, int entries, int crashes, String mistake)
             throws IOException, InterruptedException {
-        return run("Kvorum", mistake.equals("none") || crashes > 0, """
+        return run("Kvorum", mistake.equals("none"), configuration(initialMembers, entries, crashes, mistake));
+    }
+
+    private String checkChanges(String mistake) throws IOException, InterruptedException {
+        return run(
+                "Kvorum",
+                mistake.equals("none"),
+                configuration("a, b, c", 3, 1, mistake) + "CONSTRAINT ChangesFirst\n");
+    }
+
+    private static String configuration(String initialMembers, int entries, int crashes, String mistake) {
+        return """
                 SPECIFICATION Spec
                 CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 InitialMembers = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
                 INVARIANTS LocalReadsAreFresh ConfirmedReadsAreFresh OneLeaderInATerm CommittedEntriesAgree
-                """.formatted(
-                        initialMembers, entries, crashes, mistake));
+                """.formatted(initialMembers, entries, crashes, mistake);
     }
 
     /** Returns the output of TLC. It runs in a process of its own, because it keeps its state in static fields. */

@@ -42,8 +42,9 @@ final class Consensus {
         this.applyWindow = new ApplyWindow(log, applied, config.backlog().maxApplyBytes());
         this.outbox = new Outbox(config.id());
         this.timers = new Timers(config);
-        term = saved.term();
-        vote = saved.vote();
+        // The hard state is written after the entries, so a crash can leave entries of a later term.
+        term = Math.max(saved.term(), log.lastTerm());
+        vote = term == saved.term() ? saved.vote() : 0;
         membership = log.initialMembership().validated();
         quorum = new Majority(membership.voters());
         machineMembership = membership;

@@ -50,7 +50,8 @@ public final class Raft {
      */
     public Raft(RaftConfig config, RaftLog log) {
         this.consensus = new Consensus(config, log);
-        this.handedOutHardState = consensus.hardState();
+        // The first Ready saves what only the entries have shown: a snapshot counts only up to the saved commit index.
+        this.handedOutHardState = log.savedHardState();
         this.handedOutSoftState = consensus.softState();
     }
 

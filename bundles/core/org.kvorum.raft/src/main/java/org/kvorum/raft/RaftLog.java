@@ -38,6 +38,9 @@ public final class RaftLog {
     private long committed;
     private long lastWritten;
 
+    /** The index of the last membership change, or 0 if all are committed. No other change can be uncommitted. */
+    private long lastChange;
+
     /** The size of the durable entries in memory. Others do not count, because they could not be read back. */
     private long durableBytes;
 
@@ -72,7 +75,8 @@ public final class RaftLog {
 
     /**
      * Loads durable entries, which replace the log from their first index on; skips compacted ones. The list is read
-     * once, in order, so it may be lazy and larger than the heap. A gap is an {@link IllegalArgumentException}.
+     * once, in order, so it may be lazy and larger than the heap. A gap is an {@link IllegalArgumentException}. Each
+     * membership change commits the one before it, here and in {@link #append}.
      */
     public void loadEntries(List<Entry> saved) {
         for (int i = 0; i < saved.size(); i++) {
@@ -177,9 +181,15 @@ public final class RaftLog {
             truncateFrom(entry.index());
         }
         memory.add(entry);
+        if (entry.type() != EntryType.NORMAL) {
+            // Own rule: its leader had applied the previous change. The saved commit index may be lost in a crash.
+            committed = Math.max(committed, lastChange);
+            lastChange = entry.index();
+        }
     }
 
     private void truncateFrom(long index) {
+        lastChange = lastChange < index ? lastChange : 0;
         durableBytes -= retainedBytes(index, durable);
         durable = Math.min(durable, index - 1);
         submitted = Math.min(submitted, index - 1);
@@ -325,6 +335,7 @@ public final class RaftLog {
         submitted = base.index();
         committed = base.index();
         lastWritten = 0;
+        lastChange = 0;
         memory.restartAt(firstIndex);
         durableBytes = 0;
         evicted = new EvictedEntries();

@@ -103,6 +103,41 @@ class ElectionsTest {
         assertThat(node.raft.campaign()).isEqualTo(outcome);
     }
 
+    /** The write was cut before its hard state. */
+    @ParameterizedTest
+    @CsvSource({"1, 0, ACCEPTED", "2, 2, CONF_CHANGE_NOT_APPLIED", "3, 4, CONF_CHANGE_NOT_APPLIED"})
+    void changeInTheSavedLogCommitsThePreviousOne(int changes, long commit, Outcome outcome) {
+        var log = new RaftLog();
+        for (long index = 1; index < 2L * changes; index += 2) {
+            log.loadEntries(List.of(Node.entry(4, index), change(4, index + 1)));
+        }
+        log.loadHardState(new HardState(3, 2, 0));
+        log.loadMembership(Node.MEMBERS);
+        var raft = new Raft(config(), log);
+
+        var first = raft.ready();
+        assertThat(first.hardState()).contains(new HardState(4, 0, commit));
+        assertThat(first.mustSync()).isTrue();
+        assertThat(raft.campaign()).isEqualTo(outcome);
+    }
+
+    /** An etcd leader may have restarted without the commit index. */
+    @Test
+    void changeInAnAppendCommitsThePreviousOneUnlessThatIsReplaced() {
+        node.step(new Append(1, 2, 5, 4, 4, List.of(change(5, 5)), 0));
+        node.step(new Append(1, 3, 6, 4, 4, List.of(Node.entry(6, 5), change(6, 6)), 0));
+        assertThat(node.raft.hardState().commit()).isZero();
+        node.step(new Append(1, 3, 6, 6, 6, List.of(Node.entry(6, 7), change(6, 8)), 0));
+        assertThat(node.raft.hardState().commit()).isEqualTo(6);
+        node.step(new Append(1, 2, 7, 7, 6, List.of(Node.entry(7, 8)), 0));
+        node.step(new Append(1, 2, 7, 8, 7, List.of(change(7, 9)), 0));
+        assertThat(node.raft.hardState().commit()).isEqualTo(6);
+    }
+
+    private static Entry change(long term, long index) {
+        return new Entry(term, index, EntryType.CONF_CHANGE, Bytes.EMPTY);
+    }
+
     @Test
     void evictedEntryMayBeAChange() {
         var small = new Node(config(), 1);

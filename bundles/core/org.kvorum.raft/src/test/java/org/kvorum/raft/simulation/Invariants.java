@@ -137,6 +137,17 @@ final class Invariants {
         if (status.softState().role() == RaftRole.LEADER) {
             leads(member);
         }
+        if (status.softState().role() != RaftRole.FOLLOWER) {
+            knowsVoters(member, status);
+        }
+    }
+
+    /** Quorums that are two changes apart need not share a voter, so no leader or candidate may be that far behind. */
+    private static void knowsVoters(SimulatedMember member, RaftStatus status) {
+        var unapplied = member.viewAfter(status.applied()).stream()
+                .filter(entry -> entry.type() != EntryType.NORMAL)
+                .toList();
+        check(unapplied.size() < 2, () -> "counts votes before it has applied " + unapplied + ": " + status);
     }
 
     /** Linearizability: a read sees everything that any member knew to be committed when the read started. */

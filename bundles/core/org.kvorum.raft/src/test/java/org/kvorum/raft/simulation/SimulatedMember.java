@@ -2,6 +2,7 @@
 package org.kvorum.raft.simulation;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -280,6 +281,10 @@ final class SimulatedMember {
 
     int readsAnswered() {
         return readsAnswered;
+    }
+
+    Collection<Entry> viewAfter(long index) {
+        return Collections.unmodifiableCollection(view.tailMap(index, false).values());
     }
 
     Iterable<Entry> viewEntries() {
