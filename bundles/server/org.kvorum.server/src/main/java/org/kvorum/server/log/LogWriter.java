@@ -209,6 +209,10 @@ public final class LogWriter {
                     failPoints.reach(FailPoint.RAFT_BEFORE_SAVE_SNAP);
                     wal.saveSnapshot(ready.snapshot().get());
                     failPoints.reach(FailPoint.RAFT_AFTER_SAVE_SNAP);
+                    if (waiting != null && !ready.entries().isEmpty()) {
+                        // A start ignores a snapshot after the commit index, and would find a gap before the entries.
+                        wal.append(List.of(), new HardState(waiting.term(), waiting.vote(), savedIndex));
+                    }
                 }
                 failPoints.reach(FailPoint.RAFT_BEFORE_SAVE);
                 boolean ends =
@@ -242,8 +246,9 @@ public final class LogWriter {
     }
 
     /**
-     * {@code --force-new-cluster} discards the entries after the commit index. So that index must survive a power
-     * failure without waiting for the next commit of the store.
+     * A member that restarts without a quorum applies no entry after the saved commit index, and etcd's
+     * {@code --force-new-cluster} discards them. So that index must survive a power failure without waiting for the
+     * next commit of the store.
      */
     private void syncLater(long syncsBefore) {
         loop.schedule(SYNC_DELAY, () -> {

@@ -175,6 +175,16 @@ final class LogWriterTest {
         assertThat(step()).endsWith("append", "sync");
     }
 
+    /** Otherwise a write that is cut within these entries leaves a log with a gap. */
+    @Test
+    void aSnapshotIsCommittedBeforeTheEntriesThatFollowIt() {
+        var snapshot = new Snapshot(9, 5, ConfState.of(List.of(1L, 2L), List.of()), Bytes.EMPTY);
+        raft.step(new Message.InstallSnapshot(1, 2, 5, snapshot));
+        raft.step(new Message.Append(1, 2, 5, 9, 5, List.of(Entry.normal(5, 10, Bytes.EMPTY)), 10));
+        assertThat(step()).containsSequence("saveSnapshot", "append", "append", "sync");
+        assertThat(savedStates).containsExactly(new HardState(5, 0, 9), new HardState(5, 0, 10));
+    }
+
     /** Otherwise the WAL would sync within the batch. */
     @Test
     void theHardStateFollowsAllEntriesOfItsBatch() {
