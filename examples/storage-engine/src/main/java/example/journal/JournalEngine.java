@@ -36,6 +36,9 @@ public final class JournalEngine implements StorageEngine {
     @Override
     public Store open(StoreOptions options) {
         StoreDirectory.claim(options.directory(), ENGINE, FORMAT);
+        if (options.fsync()) {
+            StoreDirectory.rewriteLastFile(options.directory(), "journal");
+        }
         return JournalStore.open(options.directory(), options.fsync());
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * Random numbers for one purpose. A separate source for each purpose prevents a change of one from changing all others.
@@ -14,6 +15,10 @@ final class Dice {
 
     Dice(long seed, String purpose) {
         random = new SplittableRandom(seed * 0x9e3779b97f4a7c15L + purpose.hashCode());
+    }
+
+    RandomGenerator generator() {
+        return random;
     }
 
     boolean chance(double probability) {

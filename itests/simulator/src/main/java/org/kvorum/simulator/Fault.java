@@ -41,7 +41,7 @@ public enum Fault {
     STALLED_DISK,
     /** The disk is full. */
     FULL_DISK,
-    /** Steps of the disk fail. A failed sync loses its data. */
+    /** Steps of the disk fail. The data of a failed sync stays in the page cache, but is never written. */
     IO_ERROR,
     /** While a member is down, a bit of a file flips, or a block becomes zeros or a copy of another block. */
     WRONG_BYTES,
@@ -75,5 +75,14 @@ public enum Fault {
     /** More entries are proposed at once than fit into a message. */
     BURST,
     /** A member moves its data to the other storage engine. */
-    ENGINE_SWITCH
+    ENGINE_SWITCH,
+    /** One sync fails. Sometimes the power fails at an early sync of the next process. */
+    FAILED_SYNC,
+    /** The page cache is dropped, and with it the data of failed syncs. */
+    EVICTION,
+    /**
+     * A member is down while the members change. It is killed anywhere within the write that catches up, and restarts
+     * in a partition.
+     */
+    CUT_CATCH_UP
 }

@@ -44,6 +44,7 @@ final class Faults {
     private boolean started;
     private boolean over;
     private boolean watchdogsRun;
+    private boolean catchingUp;
     private int bursts;
 
     Faults(World world, SimNetwork network, Reshaping reshaping) {
@@ -180,6 +181,19 @@ final class Faults {
                         }));
     }
 
+    private void failSync(Machine machine, FaultyDisk.Files files) {
+        machine.disk()
+                .failSync(
+                        files,
+                        dice.below(4),
+                        () -> later(dice.millis(1, 60), () -> {
+                            world.start(machine);
+                            if (dice.chance(0.5)) {
+                                machine.disk().cutPowerAtSync(files, dice.chance(0.7) ? 0 : dice.below(8));
+                            }
+                        }));
+    }
+
     private void strike(Fault fault, Machine machine) {
         switch (fault) {
             case LOSS -> {
@@ -274,7 +288,49 @@ final class Faults {
             }
             case BURST -> machine.member().ifPresent(this::burst);
             case ENGINE_SWITCH -> machine.switchEngine();
+            case FAILED_SYNC -> failSync(machine, anyFiles());
+            case EVICTION -> machine.disk().evictPageCache();
+            case CUT_CATCH_UP -> {
+                if (!catchingUp) {
+                    catchingUp = true;
+                    world.kill(machine);
+                    missChanges(machine, List.copyOf(world.machines()), dice.oneOf(List.of(1, 2, 2, 3, 3, 4)));
+                }
+            }
         }
+    }
+
+    private void missChanges(Machine absent, List<Machine> known, int changes) {
+        later(dice.millis(400, 900), () -> {
+            if (changes == 0) {
+                cutCatchUp(absent, dice.chance(0.8) ? known : world.machines());
+            } else {
+                reshaping.changeVoters();
+                missChanges(absent, known, changes - 1);
+            }
+        });
+    }
+
+    /** Some of the machines are cut off. The member begins to catch up with the others, and restarts in that group. */
+    private void cutCatchUp(Machine behind, List<Machine> some) {
+        var group = new ArrayList<>(some);
+        group.removeIf(each -> each == behind || dice.chance(0.5));
+        var before = separate(group);
+        later(dice.millis(1, 4000), () -> {
+            behind.disk()
+                    .killDuringWrite(() -> later(Duration.ZERO, () -> {
+                        join(before);
+                        group.add(behind);
+                        var after = separate(group);
+                        later(dice.millis(1, 60), () -> world.start(behind));
+                        later(dice.millis(2500, 5000), () -> join(after));
+                    }));
+            world.start(behind);
+            later(dice.millis(3000, 5000), () -> {
+                join(before);
+                catchingUp = false;
+            });
+        });
     }
 
     /** Stalls a loop, and checks that the member notices it if requests wait for this loop for long. */
@@ -342,6 +398,13 @@ final class Faults {
                 }
             });
         }
+        var pairs = separate(group);
+        // Usually long enough for the others to elect a new leader.
+        later(dice.chance(0.4) ? aWhile() : dice.millis(1500, 5000), () -> join(pairs));
+    }
+
+    /** Cuts all links between the group and the others, and returns them. */
+    private List<List<Machine>> separate(List<Machine> group) {
         var pairs = new ArrayList<List<Machine>>();
         for (var inside : group) {
             for (var outside : world.machines()) {
@@ -352,11 +415,13 @@ final class Faults {
             }
         }
         pairs.forEach(pair -> network.cut(pair.get(0).name(), pair.get(1).name()));
-        // Usually long enough for the others to elect a new leader.
-        later(
-                dice.chance(0.4) ? aWhile() : dice.millis(1500, 5000),
-                () -> pairs.forEach(
-                        pair -> network.join(pair.get(0).name(), pair.get(1).name())));
+        return pairs;
+    }
+
+    /** Restores the links, and forgets them. */
+    private void join(List<List<Machine>> pairs) {
+        pairs.forEach(pair -> network.join(pair.get(0).name(), pair.get(1).name()));
+        pairs.clear();
     }
 
     private void cutOneWay(Machine from, Machine to) {

@@ -139,8 +139,35 @@ final class FaultyDisk {
         };
     }
 
-    /** Cancels a power failure or a kill that has not happened yet. */
+    /** Kills the process anywhere within its next write to the WAL, and reports that. */
+    void killDuringWrite(Runnable killed) {
+        trace.add(() -> name + " is killed during its next write to the WAL");
+        disk.killDuringWrite(Files.LOG::contain, dice.generator(), () -> {
+            trace.count("kills during a write");
+            killed.run();
+        });
+    }
+
+    /** Lets one sync fail, after this number of other syncs of these files, and reports that. */
+    void failSync(Files files, int after, Runnable done) {
+        trace.add(() -> name + " has a failed sync after " + after + " more syncs of " + files);
+        lastSynced = files;
+        syncsLeft = after;
+        atLastSync = () -> {
+            trace.count("failed syncs");
+            stepsToFailure = 0;
+            done.run();
+        };
+    }
+
+    void evictPageCache() {
+        trace.add(() -> name + " loses its clean pages");
+        disk.evictPageCache();
+    }
+
+    /** Cancels a power failure, a kill or a failed sync that has not happened yet. */
     void keepPower() {
+        disk.keepWritesWhole();
         syncsLeft = -1;
         disk.cutPowerAfter(Long.MAX_VALUE);
     }
@@ -160,7 +187,9 @@ final class FaultyDisk {
         boolean syncs = step == DiskStep.SYNC || step == DiskStep.SYNC_DIRECTORY;
         if (syncs && 0 <= syncsLeft && lastSynced.contain(path) && syncsLeft-- == 0) {
             atLastSync.run();
-            return;
+            if (disk.isHalted()) {
+                return;
+            }
         }
         // A start, a stop and the reads of clients run on the loop of the clients, which must not wait.
         if (environment.inLoop()) {
@@ -171,7 +200,7 @@ final class FaultyDisk {
             trace.count("I/O errors");
             failed = true;
             if (step == DiskStep.SYNC) {
-                disk.abandonUnsynced(path);
+                disk.failSync(path, dice.generator());
             }
             throw new IOException("Input/output error");
         }

@@ -59,6 +59,18 @@ final class Reshaping {
                 }));
     }
 
+    /** Starts to add or remove a voter, without waiting for the result. */
+    void changeVoters() {
+        world.leader().flatMap(Machine::member).ifPresent(leader -> {
+            var members = leader.cluster().members();
+            if (members.size() < MEMBERS_MAX && (voters(leader) <= 3 || dice.chance(0.7))) {
+                add(leader, false);
+            } else {
+                remove(leader, dice.oneOf(members));
+            }
+        });
+    }
+
     /** Starts the next change on the way down to one voter, or from there up to two. */
     void resize() {
         world.leader()

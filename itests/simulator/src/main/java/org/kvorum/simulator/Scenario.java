@@ -203,7 +203,7 @@ public final class Scenario {
         var dice = new Dice(seed, "repair");
         var usual = of(seed);
         var faults = new ArrayList<>(usual.get(FAULTS));
-        faults.removeAll(List.of(Fault.MEMBERSHIP, Fault.RESIZE, Fault.BURST));
+        faults.removeAll(List.of(Fault.MEMBERSHIP, Fault.RESIZE, Fault.CUT_CATCH_UP, Fault.BURST));
         var corruptions =
                 List.of(Fault.WRONG_BYTES, Fault.WRONG_BYTES, Fault.WRONG_FILE, Fault.WRONG_PAGE, Fault.EMPTY_DISK);
         for (int i = faults.size() / 2; 0 <= i; i--) {

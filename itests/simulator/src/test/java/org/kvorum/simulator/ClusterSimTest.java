@@ -86,6 +86,40 @@ final class ClusterSimTest {
         }
     }
 
+    /** A member that forgets a committed change elects a second leader in about every tenth of these runs. */
+    @Test
+    @Tag("full")
+    void cutWriteHidesNoMembershipChange() {
+        var mixture = faults(Fault.CUT_CATCH_UP)
+                .and(Scenario.SNAPSHOT_COUNT, 10_000)
+                .and(Scenario.STRICT_RECONFIG, false)
+                .and(Scenario.CLIENTS, 3)
+                .and(Scenario.WATCHERS, 1)
+                .and(Scenario.THINK, Duration.ofMillis(200))
+                .and(Scenario.PROBE_INTERVAL, Duration.ofMillis(400))
+                .and(Scenario.FAULTY, Duration.ofSeconds(12));
+        assertClean(mixture, SEEDS / 2, "kills during a write");
+    }
+
+    @Test
+    @Tag("full")
+    void restartAfterAFailedSyncCorruptsNothing() {
+        var mixture = faults(Fault.FAILED_SYNC, Fault.EVICTION)
+                .and(Scenario.MEMBERS, 1)
+                .and(Scenario.FAULTY, Duration.ofSeconds(10));
+        assertClean(mixture, SEEDS / 2, "failed syncs");
+    }
+
+    private static void assertClean(Mixture mixture, int seeds, String event) {
+        var events = new TreeSet<String>();
+        for (long seed = 1; seed <= seeds; seed++) {
+            var report = Run.of(mixture.of(seed), Sabotage.NONE, false);
+            assertThat(report.violations()).as("%s", report.scenario()).isEmpty();
+            events.addAll(report.counts().keySet());
+        }
+        assertThat(events).contains(event);
+    }
+
     static Stream<Arguments> rareEvents() {
         var alone = faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(8));
         var large = alone.and(Scenario.DATA, Scenario.Data.LARGE).and(Scenario.ASKS, Mixture.PUTS);

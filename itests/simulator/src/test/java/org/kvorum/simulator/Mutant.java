@@ -4,6 +4,8 @@ package org.kvorum.simulator;
 import static org.kvorum.simulator.Fault.BLACKOUT;
 import static org.kvorum.simulator.Fault.DELAY;
 import static org.kvorum.simulator.Fault.ENGINE_SWITCH;
+import static org.kvorum.simulator.Fault.EVICTION;
+import static org.kvorum.simulator.Fault.FAILED_SYNC;
 import static org.kvorum.simulator.Fault.KILL;
 import static org.kvorum.simulator.Fault.KILL_AT_SYNC;
 import static org.kvorum.simulator.Fault.LONG_READER;
@@ -761,12 +763,43 @@ enum Mutant implements Sabotage {
         public MemberParts on(MemberParts parts, String machine) {
             return disk(parts, (method, arguments, call) -> {
                 var result = call.with(arguments);
-                return method.equals("openForReading") && result instanceof DiskFile file
-                        ? wrap(
-                                DiskFile.class,
-                                file,
-                                (inner, given, real) -> inner.equals("sync") ? null : real.with(given))
-                        : result;
+                if (!(result instanceof DiskFile file)) {
+                    return result;
+                }
+                if (method.equals("openForReading")) {
+                    return wrap(
+                            DiskFile.class,
+                            file,
+                            (inner, given, real) -> inner.equals("sync") ? null : real.with(given));
+                }
+                // The engine syncs its file once more when it opens it.
+                var opening = new AtomicBoolean(arguments[0].equals(Database.FILE));
+                return wrap(
+                        DiskFile.class,
+                        file,
+                        (inner, given, real) ->
+                                inner.equals("sync") && opening.getAndSet(false) ? null : real.with(given));
+            });
+        }
+    },
+
+    /** A start syncs the end of the WAL and the meta page, but does not write them again. */
+    START_TRUSTS_A_FAILED_SYNC(faults(FAILED_SYNC, EVICTION).and(MEMBERS, 1)) {
+        @Override
+        public MemberParts on(MemberParts parts, String machine) {
+            return disk(parts, (method, arguments, call) -> {
+                var result = call.with(arguments);
+                if (!(result instanceof DiskFile file)) {
+                    return result;
+                }
+                var opening = new AtomicBoolean(arguments[0].equals(Database.FILE)
+                        || arguments[0].toString().endsWith(".wal"));
+                return wrap(DiskFile.class, file, (inner, given, real) -> {
+                    if (inner.equals("sync") || inner.equals("truncate")) {
+                        opening.set(false);
+                    }
+                    return inner.equals("write") && opening.get() ? null : real.with(given);
+                });
             });
         }
     },

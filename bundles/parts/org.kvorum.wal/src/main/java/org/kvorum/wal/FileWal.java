@@ -295,7 +295,7 @@ final class FileWal implements Wal {
     }
 
     @FunctionalInterface
-    interface Step {
+    private interface Step {
         void run() throws IOException;
     }
 

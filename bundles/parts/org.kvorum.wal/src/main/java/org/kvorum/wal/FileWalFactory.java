@@ -170,6 +170,7 @@ public final class FileWalFactory implements WalFactory {
             long offset;
             int crc;
             boolean torn;
+            UnconfirmedRecords unconfirmed;
             try (var reader = new LogReader(disk, directory, names)) {
                 content = new LogContent(reader, start);
                 entries = content.readEntries(positions, loadedBytesMax);
@@ -178,10 +179,14 @@ public final class FileWalFactory implements WalFactory {
                 torn = reader.torn();
                 offset = reader.offset();
                 crc = reader.crc();
+                unconfirmed = new UnconfirmedRecords(directory, last, reader.synced(), reader.place());
             }
-            segment = Segment.open(disk, path, options, offset, series, () -> {
+            segment = Segment.open(disk, path, options, offset, series, file -> {
                 if (torn) {
                     keepBroken(disk, options, path, offset);
+                }
+                if (options.fsync()) {
+                    unconfirmed.rewrite(disk, file);
                 }
             });
             var end = new FileWal.End(last, crc, content.hardState(), content.lastIndex(), positions);

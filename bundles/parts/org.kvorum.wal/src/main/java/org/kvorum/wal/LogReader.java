@@ -60,11 +60,24 @@ final class LogReader implements Closeable {
     private final CrcChain crc = new CrcChain();
     private boolean torn;
 
+    /** The end of the last entry of this segment. */
+    private Place afterEntry = Place.START;
+
+    /** The end of the last entry before a hard state: any further record shows that it was synced. */
+    private Place beforeHardState = Place.START;
+
+    private Place synced = Place.START;
+
     /** The part of the file in memory. */
     private byte[] window = {};
 
     private long windowStart;
     private int windowLength;
+
+    /** A position between two records of a segment, with the {@link #crc} there. */
+    record Place(long offset, int crc) {
+        static final Place START = new Place(0, 0);
+    }
 
     LogReader(Disk disk, Path directory, List<SegmentName> segments) {
         assert !segments.isEmpty();
@@ -96,6 +109,7 @@ final class LogReader implements Closeable {
     boolean next() throws IOException {
         while (true) {
             if (file != null && readRecord(file)) {
+                followSyncs();
                 return true;
             }
             if (isLast()) {
@@ -103,6 +117,25 @@ final class LogReader implements Closeable {
             }
             openNextSegment(Long.MAX_VALUE);
         }
+    }
+
+    private void followSyncs() {
+        synced = beforeHardState;
+        if (header.type == RecordType.ENTRY) {
+            afterEntry = place();
+        } else if (header.type == RecordType.HARD_STATE) {
+            beforeHardState = afterEntry;
+        }
+    }
+
+    /** Returns the end of the last valid record. */
+    Place place() {
+        return new Place(offset, crc.value());
+    }
+
+    /** Returns up to where the records so far show that the current segment was synced; see {@link SyncWindow}. */
+    Place synced() {
+        return synced;
     }
 
     RecordType type() {
@@ -241,6 +274,9 @@ final class LogReader implements Closeable {
         file = next;
         fileBytes = Math.min(end, next.size());
         offset = 0;
+        afterEntry = Place.START;
+        beforeHardState = Place.START;
+        synced = Place.START;
         windowStart = 0;
         windowLength = 0;
         if (!readRecord(next) || header.type != RecordType.CRC) {

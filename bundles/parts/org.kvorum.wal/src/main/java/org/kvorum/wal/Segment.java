@@ -31,9 +31,14 @@ final class Segment implements Closeable {
     private final WalSeries series;
     private Path path;
     private volatile long position;
-    private FileWal.@Nullable Step beforeTruncate;
+    private @Nullable Preparation beforeTruncate;
     /** The end of the allocated blocks. */
     private long reserved;
+
+    @FunctionalInterface
+    interface Preparation {
+        void run(DiskFile file) throws IOException;
+    }
 
     private Segment(DiskFile file, Path path, long bytes, long position, boolean fsync, WalSeries series) {
         this.series = series;
@@ -48,7 +53,7 @@ final class Segment implements Closeable {
 
     /** Creates an empty segment. */
     static Segment create(Disk disk, Path path, WalOptions options, WalSeries series) throws IOException {
-        var segment = open(disk, path, options, 0, series, () -> {});
+        var segment = open(disk, path, options, 0, series, file -> {});
         try {
             segment.prepare();
             return segment;
@@ -64,7 +69,7 @@ final class Segment implements Closeable {
      * @param beforeTruncate runs before {@link #prepare} truncates the content after the position
      */
     static Segment open(
-            Disk disk, Path path, WalOptions options, long position, WalSeries series, FileWal.Step beforeTruncate)
+            Disk disk, Path path, WalOptions options, long position, WalSeries series, Preparation beforeTruncate)
             throws IOException {
         var segment =
                 new Segment(disk.openForWriting(path), path, options.segmentBytes(), position, options.fsync(), series);
@@ -78,7 +83,7 @@ final class Segment implements Closeable {
      */
     void prepare() throws IOException {
         if (beforeTruncate != null) {
-            beforeTruncate.run();
+            beforeTruncate.run(file);
             beforeTruncate = null;
             file.truncate(position);
             if (position < bytes) {

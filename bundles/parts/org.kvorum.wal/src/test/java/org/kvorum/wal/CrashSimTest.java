@@ -2,17 +2,21 @@
 package org.kvorum.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.wal.Wal;
+import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
+import org.kvorum.env.sim.DiskStep;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.raft.Entry;
@@ -35,6 +39,43 @@ final class CrashSimTest {
                 throw new AssertionError("seed " + seed, e);
             }
         }
+    }
+
+    /** The process that sees the failure does nothing more, as if it were killed at once. */
+    @Test
+    void syncedDataSurvivesRestartsAfterFailedSyncs() {
+        for (long seed = 0; seed < SEEDS_MIN; seed++) {
+            try {
+                new Life(seed).liveWithFailedSyncs();
+            } catch (AssertionError | IOException | RuntimeException e) {
+                throw new AssertionError("seed " + seed, e);
+            }
+        }
+    }
+
+    @Test
+    void recordsThatVanishDuringTheStartAreNotContinued() throws IOException {
+        var log = new LogFixture().prepare();
+        var first = LogFixture.entries(1, 1, 3, 700);
+        var wal = log.create(first, new HardState(1, 0, 3));
+        wal.append(LogFixture.entries(1, 4, 3, 700), null);
+        log.disk.failSync(LogFixture.WAL.resolve(log.segments().get(0)), () -> -1L);
+        log.disk.setHook((step, path) -> {
+            throw new IOException("Input/output error");
+        });
+        assertThatThrownBy(wal::sync).isInstanceOf(WalException.class);
+        wal.close();
+        log.disk.clearHook();
+
+        var cached = log.open();
+        assertThat(cached.entries()).hasSize(6);
+        log.disk.evictPageCache();
+
+        assertThatThrownBy(cached.wal()::sync)
+                .isExactlyInstanceOf(WalException.class)
+                .hasMessageContaining("different content");
+        cached.wal().close();
+        assertThat(log.open().entries()).isEqualTo(first);
     }
 
     @Test
@@ -82,6 +123,9 @@ final class CrashSimTest {
         private int synced;
         private WalSnapshot snapshot = WalSnapshot.START;
 
+        /** The snapshot at which the log was opened. Its record may be only in the page cache. */
+        private WalSnapshot opened = WalSnapshot.START;
+
         Life(long seed) throws IOException {
             random = new SplittableRandom(seed);
             log.options = new WalOptions(LogFixture.WAL, LogFixture.SNAP, 4096, 2, 1, true);
@@ -101,6 +145,37 @@ final class CrashSimTest {
                     log.disk.crash(random);
                 }
                 recover();
+            }
+        }
+
+        void liveWithFailedSyncs() throws IOException {
+            for (int start = 0; start < 8; start++) {
+                var syncsLeft = new AtomicInteger(random.nextInt(1 << random.nextInt(5)));
+                log.disk.setHook((step, path) -> {
+                    if (step == DiskStep.SYNC && syncsLeft.getAndDecrement() == 0) {
+                        log.disk.failSync(path, random);
+                    }
+                    if (syncsLeft.get() < 0) {
+                        throw new IOException("Input/output error");
+                    }
+                });
+                try {
+                    // As a member does at its start.
+                    sync();
+                    while (true) {
+                        act();
+                    }
+                } catch (IOException e) {
+                    assertThat(syncsLeft).hasNegativeValue();
+                }
+                log.disk.clearHook();
+                wal.close();
+                switch (random.nextInt(4)) {
+                    case 0 -> log.disk.crash(random);
+                    case 1 -> log.disk.evictPageCache();
+                    default -> {}
+                }
+                reopen();
             }
         }
 
@@ -142,6 +217,7 @@ final class CrashSimTest {
 
         private void acknowledge() {
             synced = appended.size();
+            snapshot = snapshot.index() < opened.index() ? opened : snapshot;
             possibleStates.clear();
             possibleStates.add(state);
         }
@@ -159,6 +235,12 @@ final class CrashSimTest {
         }
 
         private void recover() throws IOException {
+            reopen();
+            // After a power failure, all that was read is on the disk.
+            acknowledge();
+        }
+
+        private void reopen() throws IOException {
             var valid = LogFixture.validSnapshots(log.disk, log.options);
             var newest = valid.get(valid.size() - 1);
             assertThat(newest.index()).isGreaterThanOrEqualTo(snapshot.index());
@@ -173,14 +255,12 @@ final class CrashSimTest {
             for (int i = 0; i < entries.size(); i++) {
                 assertThat(entries.get(i).index()).isEqualTo(from + i + 1L);
             }
-            // From now on, the recovered entries count as acknowledged, because the member uses them.
             List<Entry> now = new ArrayList<>(appended.subList(0, Math.min(from, appended.size())));
             now.addAll(entries);
             appended = now;
             state = recovery.hardState();
-            snapshot = newest;
+            opened = newest;
             wal = recovery.wal();
-            acknowledge();
         }
     }
 }

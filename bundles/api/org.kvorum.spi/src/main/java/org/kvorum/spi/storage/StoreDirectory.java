@@ -2,11 +2,15 @@
 package org.kvorum.spi.storage;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Comparator;
 import org.kvorum.text.ErrorText;
 import org.kvorum.text.PortableFiles;
 
@@ -16,6 +20,7 @@ public final class StoreDirectory {
     public static final String MARKER = "kvorum-engine";
 
     private static final String MARKER_IN_MAKING = MARKER + ".tmp";
+    private static final int PIECE_BYTES = 256 << 10;
 
     private StoreDirectory() {}
 
@@ -47,6 +52,55 @@ public final class StoreDirectory {
             throw new StorageException(directory + " is not a directory", e);
         } catch (IOException e) {
             throw new StorageException("cannot read the directory " + directory + ": " + ErrorText.of(e), e);
+        }
+    }
+
+    /**
+     * Writes the last file of an append-only log again, with the same bytes, and syncs it. Call it before the log is
+     * read. Blocks.
+     *
+     * <p>If an fsync has failed in an earlier process, Linux keeps the data in the page cache, marked as clean. Reads
+     * return it, but no later fsync writes it. Without this call, the log would continue after a gap.
+     *
+     * @param suffix the end of the names of the log's files; the last one has the greatest name. Nothing happens if
+     *     there is none, or if it is read-only
+     * @throws StorageException if the file cannot be read or written
+     */
+    public static void rewriteLastFile(Path directory, String suffix) {
+        try (var files = Files.list(directory)) {
+            var last = files.filter(file -> file.toString().endsWith(suffix))
+                    .max(Comparator.naturalOrder())
+                    .filter(Files::isWritable);
+            if (last.isPresent()) {
+                rewrite(last.get());
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new StorageException(
+                    "cannot write to the store in " + directory + " (" + ErrorText.of(e)
+                            + "): check that its disk works and has free space",
+                    e);
+        }
+    }
+
+    private static void rewrite(Path path) throws IOException {
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            var piece = new byte[PIECE_BYTES];
+            var again = new byte[PIECE_BYTES];
+            long size = file.length();
+            for (long at = 0; at < size; at += PIECE_BYTES) {
+                int length = (int) Math.min(PIECE_BYTES, size - at);
+                file.seek(at);
+                file.readFully(piece, 0, length);
+                file.seek(at);
+                file.readFully(again, 0, length);
+                // A wrong read must not replace durable data.
+                if (!Arrays.equals(piece, again)) {
+                    throw new IOException("two reads of " + path + " have returned different content");
+                }
+                file.seek(at);
+                file.write(piece, 0, length);
+            }
+            file.getFD().sync();
         }
     }
 

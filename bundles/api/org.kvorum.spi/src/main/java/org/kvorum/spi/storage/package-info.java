@@ -5,7 +5,7 @@
  * on it.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.kvorum.spi.storage;
 

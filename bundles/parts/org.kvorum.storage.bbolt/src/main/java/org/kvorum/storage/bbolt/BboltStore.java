@@ -116,8 +116,8 @@ final class BboltStore implements DatabaseStore {
     }
 
     /**
-     * Opens the database without changing it. Walks all its trees: the free pages are those that no tree uses. A list
-     * of free pages has no checksum, so it is neither read nor written.
+     * Opens the database without changing its content. Walks all its trees: the free pages are those that no tree uses.
+     * A list of free pages has no checksum, so it is neither read nor written.
      *
      * @param earlier replaces the walk if it is of the same state. Each page is still compared with it when it is read
      */
@@ -133,6 +133,9 @@ final class BboltStore implements DatabaseStore {
         var cache = new PageCache((int) Math.min(1 << 24, cached));
         var state = PageFile.open(file, path);
         var checked = earlier != null && earlier.meta().equals(state.meta()) ? earlier : check(state, hints);
+        if (options.fsync()) {
+            state.makeDurable();
+        }
         if (state.meta().seal() == Meta.NO_SEAL) {
             LOG.atInfo()
                     .addKeyValue("path", path)

@@ -74,6 +74,38 @@ final class PageFile {
         }
     }
 
+    /**
+     * Writes the meta page of this state again, with the same bytes, and syncs it.
+     *
+     * <p>Its fsync may have failed in an earlier process. Linux then keeps it in the page cache, marked as clean, while
+     * the disk has the state before it, whose pages the next transaction overwrites. No other page needs this: a meta
+     * page is written only after their fsync has succeeded.
+     */
+    void makeDurable() throws IOException {
+        boolean found = false;
+        for (int page = 0; page < Layout.FIRST_PAGE; page++) {
+            long start = (long) page * meta.pageSize();
+            var bytes = metaBytes(source, file, start);
+            if (isThisState(bytes)) {
+                // Without the header, which no checksum protects from a wrong read. It is in the same sector.
+                source.write(bytes.position(Layout.PAGE_HEADER_BYTES), start + Layout.PAGE_HEADER_BYTES);
+                found = true;
+            }
+        }
+        if (!found) {
+            throw new IOException("two reads of its meta page have returned different content");
+        }
+        source.sync();
+    }
+
+    private boolean isThisState(ByteBuffer page) throws IOException {
+        try {
+            return Meta.decode(page, file).equals(meta);
+        } catch (CorruptPageException e) {
+            return false;
+        }
+    }
+
     /** Checks that neither meta page is corrupt. {@link #open} needs only one. */
     void checkBothMetaPages() throws IOException {
         for (int page = 0; page < Layout.FIRST_PAGE; page++) {

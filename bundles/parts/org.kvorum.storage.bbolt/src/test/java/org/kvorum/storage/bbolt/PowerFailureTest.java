@@ -8,10 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.env.sim.DiskStep;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.spi.storage.Bucket;
@@ -72,14 +75,64 @@ final class PowerFailureTest {
             }
             disk.crash(new java.util.Random(random.nextLong()));
             try (var store = new BboltEngine().on(disk).open(OPTIONS)) {
-                var found = records(store);
-                expected = found.equals(next.records()) ? next : expected;
-                // assertThat would print all records
-                assertThat(found.equals(expected.records())).isTrue();
+                expected = oneOf(expected, next, store);
                 checkEveryPage();
             }
         }
         assertThat(survived).isGreaterThan(5);
+    }
+
+    /** The next process finds the data of the failed sync in the page cache, and then the power fails. */
+    @Test
+    void storeKeepsTheStateThatItHasOpenedAfterAFailedSync() throws IOException {
+        var random = new SplittableRandom(1);
+        var expected = new Model();
+        disk.createDirectories(OPTIONS.directory());
+        disk.syncDirectory(Path.of("/data"));
+        disk.syncDirectory(Path.of("/"));
+        for (int life = 0; life < 40; life++) {
+            var next = expected;
+            var syncsLeft = new AtomicInteger(random.nextInt(8));
+            try (var store = new BboltEngine().on(disk).open(OPTIONS)) {
+                disk.setHook((step, path) -> {
+                    if (step == DiskStep.SYNC && syncsLeft.getAndDecrement() == 0) {
+                        disk.failSync(path, random);
+                        throw new IOException("Input/output error");
+                    }
+                });
+                while (true) {
+                    var batch = new WriteBatch();
+                    next = changed(expected, batch, random);
+                    writeOrReclaim(store, batch, random);
+                    expected = next;
+                }
+            } catch (StorageException e) {
+                assertThat(syncsLeft).hasNegativeValue();
+            }
+            var restarted = new BboltEngine().on(disk).open(OPTIONS);
+            expected = oneOf(expected, next, restarted);
+            disk.cutPowerAfter(random.nextInt(4));
+            var batch = new WriteBatch();
+            next = changed(expected, batch, random);
+            try {
+                restarted.write(batch);
+                expected = next;
+            } catch (StorageException | PowerFailure e) {
+                assertThat(disk.isPowerOff()).isTrue();
+            }
+            disk.crash(random);
+            try (var store = new BboltEngine().on(disk).open(OPTIONS)) {
+                expected = oneOf(expected, next, store);
+            }
+        }
+    }
+
+    private static Model oneOf(Model before, Model after, Store store) {
+        var found = records(store);
+        var model = found.equals(after.records()) ? after : before;
+        // assertThat would print all records
+        assertThat(found.equals(model.records())).isTrue();
+        return model;
     }
 
     private static void writeOrReclaim(Store store, WriteBatch batch, SplittableRandom random) {

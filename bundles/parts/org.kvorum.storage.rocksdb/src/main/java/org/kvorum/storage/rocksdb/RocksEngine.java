@@ -28,6 +28,10 @@ public final class RocksEngine implements StorageEngine {
     public Store open(StoreOptions options) {
         NativeLibrary.load();
         StoreDirectory.claim(options.directory(), ENGINE, FORMAT);
+        if (options.fsync()) {
+            // Only its write-ahead log: RocksDB writes a new manifest when it opens, and uses only synced tables.
+            StoreDirectory.rewriteLastFile(options.directory(), ".log");
+        }
         // A FileStore would need a mount point, which some containers do not show.
         return RocksStore.open(options, options.directory().toFile()::getUsableSpace);
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,30 @@ final class RocksEngineTest extends StorageEngineContract {
     @Override
     protected StorageEngine engine() {
         return new RocksEngine();
+    }
+
+    /** Its last fsync may have failed, and only a write makes such data durable. */
+    @Test
+    void writesTheEndOfItsLogAgainWhenItOpens() throws IOException {
+        var options = new StoreOptions(directory, 8 << 20, true);
+        try (var store = engine().open(options)) {
+            store.write(new WriteBatch().put(Bucket.KEY, Bytes.bigEndian(1), Bytes.utf8("value")));
+        }
+        Path log;
+        try (var files = Files.list(directory)) {
+            log = files.filter(file -> file.toString().endsWith(".log"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        var content = Files.readAllBytes(log);
+        Files.setLastModifiedTime(log, FileTime.fromMillis(0));
+        // RocksDB itself changes that time too, so the call must end before it opens.
+        Files.delete(directory.resolve(BatchCount.FILE));
+
+        assertThatThrownBy(() -> engine().open(options)).hasMessageContaining(BatchCount.FILE);
+
+        assertThat(Files.getLastModifiedTime(log).toMillis()).isPositive();
+        assertThat(log).hasBinaryContent(content);
     }
 
     @Test

@@ -65,6 +65,9 @@ public final class XodusEngine implements StorageEngine {
     public Store open(StoreOptions options) {
         var directory = options.directory();
         StoreDirectory.claim(directory, ENGINE, FORMAT);
+        if (options.fsync()) {
+            StoreDirectory.rewriteLastFile(directory, ".xd");
+        }
         try {
             var environment = (EnvironmentImpl) Environments.newInstance(directory.toFile(), config(options));
             try {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,6 +47,28 @@ final class XodusEngineTest extends StorageEngineContract {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("'other 3'")
                 .hasMessageContaining(directory.toString());
+    }
+
+    /** Its last fsync may have failed, and only a write makes such data durable. */
+    @Test
+    void writesTheEndOfItsLogAgainWhenItOpens() throws IOException {
+        var options = new StoreOptions(directory, 8 << 20, true);
+        try (var store = engine().open(options)) {
+            store.write(new WriteBatch().put(Bucket.KEY, Bytes.bigEndian(1), Bytes.utf8("value")));
+        }
+        Path log;
+        try (var files = Files.list(directory)) {
+            log = files.filter(file -> file.toString().endsWith(".xd"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        var content = Files.readAllBytes(log);
+        Files.setLastModifiedTime(log, FileTime.fromMillis(0));
+
+        try (var _ = engine().open(options)) {
+            assertThat(Files.getLastModifiedTime(log).toMillis()).isPositive();
+            assertThat(log).hasBinaryContent(content);
+        }
     }
 
     @Test

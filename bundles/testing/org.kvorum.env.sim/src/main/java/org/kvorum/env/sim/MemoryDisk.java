@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
@@ -30,7 +31,8 @@ import org.kvorum.api.env.DiskLockedException;
  *
  * <p>After {@link #crash}, each 512-byte sector that was written since the last sync of its file is randomly kept or
  * lost, and so is the file's size. Of the creations, renames and deletions since the last sync of their directory, a
- * random number of the first ones is kept. Files are sparse; space is counted in sectors.
+ * random number of the first ones is kept. Files are sparse; space is counted in sectors. The page cache outlives a
+ * process, also after {@linkplain #failSync a failed sync}.
  *
  * <p>Thread-safe.
  */
@@ -49,6 +51,7 @@ public final class MemoryDisk implements Disk {
     private boolean windows;
     private DiskHook hook = NO_HOOK;
     private @Nullable Consumer<ByteBuffer> misreading;
+    private @Nullable Interruption interruption;
     private long sectorsMax = Long.MAX_VALUE;
     private long changesLeft = Long.MAX_VALUE;
     private int powerCycle;
@@ -62,6 +65,8 @@ public final class MemoryDisk implements Disk {
         final SortedMap<String, Object> children = new TreeMap<>();
         final Map<String, Object> durable = new HashMap<>();
     }
+
+    private record Interruption(Predicate<Path> files, RandomGenerator random, Runnable done) {}
 
     /** A change of a directory entry; {@code null} removes it. */
     private record Link(
@@ -130,13 +135,36 @@ public final class MemoryDisk implements Disk {
     }
 
     /**
-     * Drops the unsynced data of a file, as Linux does when a sync fails: the process still reads that data, and later
-     * syncs succeed without writing it. It is gone when the process ends.
+     * Lets the next write of data to such a file end at a random sector boundary, and then {@linkplain #killProcess
+     * kills the process}. Writes within one sector, and writes of zeros, do not count.
+     *
+     * @param done runs after the kill
      */
-    public synchronized void abandonUnsynced(Path file) {
+    public synchronized void killDuringWrite(Predicate<Path> files, RandomGenerator random, Runnable done) {
+        interruption = new Interruption(files, random, done);
+    }
+
+    /** Cancels {@link #killDuringWrite}. */
+    public synchronized void keepWritesWhole() {
+        interruption = null;
+    }
+
+    /**
+     * Does to a file what Linux does when a sync fails. Some or all of its unsynced data does not reach the disk, but
+     * stays in the page cache, marked as clean. This process and later ones still read it, and later syncs succeed
+     * without writing it, unless it is written again. It is gone after {@link #evictPageCache} or {@link #crash}.
+     */
+    public synchronized void failSync(Path file, RandomGenerator random) {
         if (find(file) instanceof SectorFile content) {
-            content.abandonUnsynced();
+            content.failSync(random);
         }
+    }
+
+    /** Drops the clean pages, as a lack of memory or a remount does. This reveals what {@link #failSync} has lost. */
+    public synchronized void evictPageCache() {
+        var files = new TreeMap<Path, SectorFile>();
+        collect(root, Path.of("/"), files);
+        files.values().forEach(SectorFile::evict);
     }
 
     /** Returns the paths of all files, sorted. Not a step. */
@@ -236,9 +264,6 @@ public final class MemoryDisk implements Disk {
         powerCycle++;
         locked.clear();
         handles.clear();
-        var files = new TreeMap<Path, SectorFile>();
-        collect(root, Path.of("/"), files);
-        files.values().forEach(SectorFile::dropAbandoned);
     }
 
     private static void settle(Directory directory, RandomGenerator random, Map<Object, Boolean> done) {
@@ -508,11 +533,30 @@ public final class MemoryDisk implements Disk {
         public void write(ByteBuffer source, long position) throws IOException {
             synchronized (MemoryDisk.this) {
                 begin(DiskStep.WRITE);
+                interruptIfDue(source, position);
                 content.write(source, position, sectorsLeft());
                 if (source.hasRemaining()) {
                     throw new IOException("No space left on device");
                 }
             }
+        }
+
+        private void interruptIfDue(ByteBuffer source, long position) {
+            var due = interruption;
+            long first = position / SectorFile.SECTOR_BYTES;
+            long last = (position + source.remaining() - 1) / SectorFile.SECTOR_BYTES;
+            if (due == null
+                    || last <= first
+                    || !due.files().test(path)
+                    || source.equals(ByteBuffer.allocate(source.remaining()))) {
+                return;
+            }
+            long end = due.random().nextLong(first + 1, last + 1) * SectorFile.SECTOR_BYTES;
+            content.write(source.slice(source.position(), (int) (end - position)), position, sectorsLeft());
+            interruption = null;
+            killed = true;
+            due.done().run();
+            throw new PowerFailure();
         }
 
         @Override

@@ -103,13 +103,25 @@ final class SectorFile {
         durableSize = size;
     }
 
-    void abandonUnsynced() {
-        abandoned.addAll(dirty);
-        dirty.clear();
+    /** Writes none of the changed sectors, or some. A truncation stays pending: the file system's journal has it. */
+    void failSync(RandomGenerator random) {
+        boolean allLost = random.nextBoolean();
+        for (long number : dirty) {
+            if (!seen.containsKey(number)) {
+                continue;
+            }
+            if (allLost || random.nextBoolean()) {
+                abandoned.add(number);
+            } else {
+                settle(number, true);
+                abandoned.remove(number);
+            }
+        }
+        dirty.removeIf(seen::containsKey);
     }
 
     /** Shows the sectors that a failed sync has dropped as they are on the disk. */
-    void dropAbandoned() {
+    void evict() {
         abandoned.removeAll(dirty);
         abandoned.forEach(number -> settle(number, false));
         abandoned.clear();
@@ -118,7 +130,7 @@ final class SectorFile {
 
     /** Loses all unsynced data, or a random part of it: each sector separately, and the size. */
     void crash(RandomGenerator random) {
-        dropAbandoned();
+        evict();
         boolean allLost = random.nextInt(4) == 0;
         for (long number : dirty) {
             settle(number, !allLost && random.nextBoolean());

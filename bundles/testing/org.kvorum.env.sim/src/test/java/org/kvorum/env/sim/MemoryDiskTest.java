@@ -11,14 +11,20 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
 
 final class MemoryDiskTest {
+    /** Every choice of this generator is {@code true}. */
+    private static final RandomGenerator ALL_LOST = () -> -1L;
+
     private static final Path DIRECTORY = Path.of("/data");
     private static final Path FILE = DIRECTORY.resolve("file");
 
@@ -160,12 +166,45 @@ final class MemoryDiskTest {
         disk.setContent(FILE, new byte[1024]);
         var file = disk.openForWriting(FILE);
         file.write(filled(512, 1), 0);
-        disk.abandonUnsynced(FILE);
+        disk.failSync(FILE, ALL_LOST);
         file.write(filled(512, 2), 512);
         file.sync();
         assertThat(content(file)).startsWith(1).endsWith(2);
         disk.forgetProcess();
+        disk.openForWriting(FILE).sync();
+        assertThat(disk.contentOf(FILE)).startsWith(1).endsWith(2);
+        disk.evictPageCache();
         assertThat(disk.contentOf(FILE)).startsWith(0).endsWith(2);
+    }
+
+    @Test
+    void dataOfAFailedSyncIsDurableWhenItIsWrittenAgain() throws IOException {
+        disk.setContent(FILE, new byte[1024]);
+        var file = disk.openForWriting(FILE);
+        file.write(filled(1024, 1), 0);
+        disk.failSync(FILE, ALL_LOST);
+        file.write(filled(512, 1), 0);
+        file.sync();
+        disk.crash(new java.util.SplittableRandom(1));
+        assertThat(disk.contentOf(FILE)).startsWith(1).endsWith(0);
+    }
+
+    @Test
+    void killEndsAWriteAtAnySectorBoundary() throws IOException {
+        var lengths = new TreeSet<Integer>();
+        for (int seed = 0; seed < 20; seed++) {
+            disk.setContent(FILE, new byte[0]);
+            var file = disk.openForWriting(FILE);
+            disk.killDuringWrite(
+                    FILE::equals,
+                    new java.util.SplittableRandom(seed),
+                    () -> lengths.add(Objects.requireNonNull(disk.contentOf(FILE)).length));
+            file.write(filled(100, 1), 0);
+            assertThatThrownBy(() -> file.write(filled(1500, 1), 100)).isInstanceOf(PowerFailure.class);
+            assertThat(disk.isHalted()).isTrue();
+            disk.forgetProcess();
+        }
+        assertThat(lengths).containsExactly(512, 1024, 1536);
     }
 
     @Test
