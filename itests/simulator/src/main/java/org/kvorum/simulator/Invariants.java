@@ -3,6 +3,7 @@ package org.kvorum.simulator;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvHash;
@@ -26,6 +27,9 @@ final class Invariants {
     private final Map<Long, Long> leaders = new HashMap<>();
     /** The revision at each applied index, from the first member that reached it. */
     private final Map<Long, Long> revisions = new HashMap<>();
+
+    /** The term at some of those indexes. */
+    private final Map<Long, Long> terms = new HashMap<>();
 
     private final Map<String, Progress> progress = new HashMap<>();
     private final Map<String, Long> checkedIndexes = new HashMap<>();
@@ -81,6 +85,10 @@ final class Invariants {
             violated.accept(machine.name() + " is at revision " + status.revision() + " after index "
                     + status.appliedIndex() + ", another member was at " + revision);
         }
+        long term = logOf(member.get()).term(status.appliedIndex());
+        if (term != 0) {
+            terms.put(status.appliedIndex(), term);
+        }
         checkProgress(
                 machine,
                 new Progress(
@@ -89,6 +97,13 @@ final class Invariants {
                         status.committedIndex(),
                         status.revision(),
                         status.term()));
+    }
+
+    /** Returns the revision after the entry, if a member was seen just after it had applied that. */
+    OptionalLong revisionAfter(Entry entry) {
+        return terms.getOrDefault(entry.index(), 0L) == entry.term()
+                ? OptionalLong.of(revisions.getOrDefault(entry.index(), 0L))
+                : OptionalLong.empty();
     }
 
     static RaftLog logOf(KvorumMember member) {

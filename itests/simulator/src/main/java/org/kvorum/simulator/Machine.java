@@ -74,6 +74,7 @@ import org.kvorum.watch.LoopWatchHubFactory;
 /** A machine with a disk and, while it is running, a member. */
 final class Machine {
     static final String RAFT_LOOP = "kvorum-raft";
+    static final Path FORCED_FILE = Path.of("/data/member/kvorum/forced");
 
     /** The methods of the store that never read the disk. */
     private static final Set<String> IN_MEMORY =
@@ -165,6 +166,8 @@ final class Machine {
         var forced = new Machine(
                 run, other, number, true, () -> List.of("--initial-cluster=" + name + "=" + World.peerUrl(number)));
         files().forEach((path, content) -> forced.environment.disk().setContent(path, content.toByteArray()));
+        // This machine may have forced a cluster at its last start.
+        forced.environment.disk().setContent(FORCED_FILE, null);
         forced.forcing = true;
         return forced;
     }
@@ -268,6 +271,11 @@ final class Machine {
     /** Returns the id of the member that has run last; 0 if there was none. */
     long lastId() {
         return process.map(KvorumMember::memberId).orElse(0L);
+    }
+
+    /** Returns the term of the member that has run last; 0 if there was none. */
+    long lastTerm() {
+        return process.map(KvorumMember::term).orElse(0L);
     }
 
     /** Returns the member list of the member that has run last. */

@@ -342,7 +342,7 @@ final class World {
         for (var machine : heir.machines) {
             machine.restore(source.database());
         }
-        heir.inherit(this, source.revision());
+        heir.inherit(this, source.revision(), true);
         return heir;
     }
 
@@ -362,7 +362,7 @@ final class World {
                 revision = machine.restore(repository, plan.get()).revision();
             }
         }
-        heir.inherit(this, revision);
+        heir.inherit(this, revision, true);
         return heir;
     }
 
@@ -381,7 +381,7 @@ final class World {
         }
         var survivor = dice.oneOf(fit);
         survivor.heal();
-        // After a crash, a member may not know that its last entries were committed. It discards them then.
+        machines.forEach(invariants::check);
         long least = 1;
         if (dice.chance(0.5) && survivor.resign().isDone()) {
             least = survivor.member().orElseThrow().keys().revision();
@@ -389,11 +389,27 @@ final class World {
         }
         perish(true);
         trace.count("forced clusters");
+        // All that any member has applied must stay if it is in this WAL, also after the commit index.
+        var wal = WalCopy.of(survivor.files());
+        for (var entry : wal.map(WalCopy::entries).orElse(List.of())) {
+            least = Math.max(least, invariants.revisionAfter(entry).orElse(0));
+        }
         var heir = new World(run, generation + 1);
         heir.reshaping.continueAfter(reshaping);
         heir.machines.add(survivor.forced(heir.network));
-        heir.inherit(this, least);
+        heir.inherit(this, least, wal.filter(this::mayEndWithReplacedEntries).isEmpty());
         return heir;
+    }
+
+    /** Returns whether a later leader may have committed other entries than the last ones of this WAL. */
+    private boolean mayEndWithReplacedEntries(WalCopy wal) {
+        if (wal.entries().isEmpty()) {
+            return false;
+        }
+        var last = wal.entries().getLast();
+        return wal.commit() < last.index()
+                && invariants.revisionAfter(last).isEmpty()
+                && machines.stream().anyMatch(machine -> last.term() < machine.lastTerm());
     }
 
     /** A process that has seen a disk fault is not fit for {@link #forceNewCluster}, but the next one is. */
@@ -415,8 +431,12 @@ final class World {
         run.target.nextGeneration();
     }
 
-    /** Starts the members. Their first state must be one that the lost cluster has had, at this revision or later. */
-    private void inherit(World lost, long least) {
+    /**
+     * Starts the members. Their first state must be at this revision or later.
+     *
+     * @param sameHistory whether that state must also fit into the history of the lost cluster
+     */
+    private void inherit(World lost, long least, boolean sameHistory) {
         long begun = run.clock.now();
         run.applications.moveTo(this);
         startMembers();
@@ -428,9 +448,14 @@ final class World {
         if (first.revision() < least) {
             violation("durability", "the new cluster begins at revision " + first.revision() + ", not at " + least);
         }
-        lost.recordState(
-                begun,
-                new Response.Ranged(first.revision(), first.kvs(), first.kvs().size()));
+        if (sameHistory) {
+            lost.recordState(
+                    begun,
+                    new Response.Ranged(
+                            first.revision(), first.kvs(), first.kvs().size()));
+        } else {
+            trace.count("forced clusters from a log of an earlier term");
+        }
         lost.judge(List.of());
         startRevision = first.revision();
         inheritedIds = machines.stream().map(Machine::lastId).toList();

@@ -29,6 +29,7 @@ import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.EmptyMember;
 import org.kvorum.server.start.FindingFile;
+import org.kvorum.server.start.ForcedFile;
 import org.kvorum.server.start.InitialMembers;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.NoDataException;
@@ -63,6 +64,10 @@ public final class MemberStart implements StartedMember {
     private final Extensions.@Nullable Opened recovery;
     private final Consumer<Throwable> failure;
     private final CompletableFuture<KvorumMember> ready = new CompletableFuture<>();
+
+    /** Whether the process has {@code --force-new-cluster}. In {@link #config}, it is set only if it is to act. */
+    private final boolean hasForceFlag;
+
     private volatile MemberSettings config;
 
     /** The reason why the member has stopped, if a recovery helps. */
@@ -95,11 +100,13 @@ public final class MemberStart implements StartedMember {
     private MemberStart(
             MemberParts parts,
             MemberSettings config,
+            boolean hasForceFlag,
             Discovery discovery,
             Extensions.@Nullable Opened recovery,
             Consumer<Throwable> failure) {
         this.parts = parts;
         this.config = config;
+        this.hasForceFlag = hasForceFlag;
         this.discovery = discovery;
         this.recovery = recovery;
         this.failure = failure;
@@ -111,14 +118,36 @@ public final class MemberStart implements StartedMember {
      * @param discovery called only if the member has no log, or a corrupt one; may throw
      */
     public static MemberStart begin(
-            MemberParts parts, MemberSettings config, Discovery discovery, Consumer<Throwable> failure) {
+            MemberParts parts, MemberSettings given, Discovery discovery, Consumer<Throwable> failure) {
+        boolean hasForceFlag = given.get(Setting.FORCE_NEW_CLUSTER);
+        MemberSettings config;
+        try {
+            config = hasForceFlag ? forcingOnce(parts, given) : given;
+        } catch (IOException e) {
+            var refused = new MemberStart(parts, given, hasForceFlag, discovery, null, failure);
+            refused.ready.completeExceptionally(refused.cannotOpen(e));
+            return refused;
+        }
         var recovery = parts.extensions(config).stream()
                 .filter(MemberExtensionFactory::recovers)
                 .findFirst()
                 .map(factory -> new Extensions.Opened(
                         factory, factory.open(config, parts.source(), new Offline(parts), parts.metrics())))
                 .orElse(null);
-        return new MemberStart(parts, config, discovery, recovery, failure).begin(null);
+        return new MemberStart(parts, config, hasForceFlag, discovery, recovery, failure).begin(null);
+    }
+
+    /** Returns the settings without {@code --force-new-cluster} if the last start had it too. */
+    private static MemberSettings forcingOnce(MemberParts parts, MemberSettings given) throws IOException {
+        var file = new ForcedFile(parts.environment().disk(), new ServerSettings(given));
+        if (!file.exists()) {
+            return given;
+        }
+        LOG.atWarn()
+                .addKeyValue("path", file.path())
+                .log("ignoring --force-new-cluster, because the last start had it too; remove the flag. To force a new"
+                        + " cluster again, delete this file, or start the member once without the flag");
+        return given.with(Setting.FORCE_NEW_CLUSTER, false);
     }
 
     private MemberStart begin(@Nullable Corruption known) {
@@ -244,11 +273,14 @@ public final class MemberStart implements StartedMember {
         abort();
         // The cluster that this flag has made may have other members by now.
         var next = config.with(Setting.FORCE_NEW_CLUSTER, false);
-        return new MemberStart(parts, next, discovery, recovery, failure).begin(corruption);
+        return new MemberStart(parts, next, hasForceFlag, discovery, recovery, failure).begin(corruption);
     }
 
     /** Applies new settings to the running member, and keeps them for a restart. */
-    public void reconfigure(MemberSettings next) {
+    public void reconfigure(MemberSettings given) {
+        boolean forces = config.get(Setting.FORCE_NEW_CLUSTER);
+        var next =
+                given.get(Setting.FORCE_NEW_CLUSTER) && !forces ? given.with(Setting.FORCE_NEW_CLUSTER, false) : given;
         config = next;
         running().ifPresent(member -> member.reconfigure(next));
     }
@@ -336,10 +368,40 @@ public final class MemberStart implements StartedMember {
             if (state instanceof State.Closed) {
                 return;
             }
+            if (hasForceFlag && !settings.get(Setting.FORCE_NEW_CLUSTER)) {
+                keepIgnoringForce();
+            }
             member = open(settings, how);
             state = new State.Running(member);
+            if (!hasForceFlag) {
+                allowForce();
+            }
         }
         var unused = member.ready().thenRun(() -> ready.complete(member));
+    }
+
+    /** A repair may have quarantined the file. */
+    private void keepIgnoringForce() {
+        try {
+            forcedFile().create();
+        } catch (IOException e) {
+            throw cannotOpen(e);
+        }
+    }
+
+    private void allowForce() {
+        try {
+            forcedFile().delete();
+        } catch (IOException e) {
+            LOG.atWarn()
+                    .addKeyValue("path", forcedFile().path())
+                    .addKeyValue("error", FileFailure.reason(e))
+                    .log("failed to delete a file; --force-new-cluster is ignored while it exists");
+        }
+    }
+
+    private ForcedFile forcedFile() {
+        return new ForcedFile(parts.environment().disk(), new ServerSettings(config));
     }
 
     /** Reports corruption only if a second attempt, which reads all data again, finds it too. */

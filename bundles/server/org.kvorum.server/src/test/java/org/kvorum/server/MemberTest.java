@@ -320,8 +320,6 @@ class MemberTest {
             put(alone.member(), "kept", "v");
             long id = alone.member().memberId();
             get(alone.member().cluster().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()));
-            // One of two members is not a majority: this put stays uncommitted and must be discarded.
-            var unused = propose(alone.member(), putRequest("never committed", "v"));
             assertThat(alone.member().cluster().members()).hasSize(2);
             assertThat(id).isEqualTo(alone.member().memberId());
         }

@@ -238,6 +238,12 @@ public final class Bootstrap {
         var membership = membership(backend);
         // It describes a WAL that was deleted.
         new FindingFile(disk, options).delete();
+        if (options.get(Setting.FORCE_NEW_CLUSTER)) {
+            // The flag has no effect now, and must have none at the next start, when there is a log.
+            var file = new ForcedFile(disk, options);
+            created.file(file.path());
+            file.create();
+        }
         created.createDirectories(options.wal().walDirectory());
         var wal = resources.track(parts.wals()
                 .create(
@@ -321,6 +327,8 @@ public final class Bootstrap {
                     Math.max(content.hardState().commit(), applied));
             changes.add(forced::write);
             changes.add(new FindingFile(disk, options)::delete);
+            // After a crash before this step, the next start forces the cluster again. No member was added meanwhile.
+            changes.add(new ForcedFile(disk, options)::create);
             content = forced.content();
         }
         changes.add(() -> files.stores().keepOnly(found.name()));

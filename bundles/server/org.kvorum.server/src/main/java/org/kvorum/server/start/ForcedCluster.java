@@ -11,7 +11,9 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
@@ -20,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only one of its cluster ({@code --force-new-cluster}), after the others are lost. Like etcd, it
- * discards uncommitted entries, and appends committed entries that remove all other members.
+ * Makes a member the only one of its cluster ({@code --force-new-cluster}), after the others are lost. It commits the
+ * whole log, and appends committed entries that remove all other members. Unlike etcd, it keeps the entries after the
+ * commit index: a follower learns of a commit only after the client does, so they may be acknowledged.
  */
 final class ForcedCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
@@ -29,9 +32,11 @@ final class ForcedCluster {
     private final MembershipFactory memberships;
     private final MemberInfo own;
 
+    /** The entries to write. */
     private final List<Entry> forced = new ArrayList<>();
+
     private final long commit;
-    private final int discarded;
+    private final long lastIndex;
     private final WalRecovery content;
 
     /**
@@ -39,23 +44,45 @@ final class ForcedCluster {
      *
      * @param own the remaining member
      * @param start the snapshot before the first entry of the log
-     * @param commit the index of the last committed entry
+     * @param commit the last index that is known to be committed
      */
     ForcedCluster(
             MembershipFactory memberships, MemberInfo own, WalRecovery recovered, WalSnapshot start, long commit) {
         this.memberships = memberships;
         this.own = own;
         this.commit = commit;
-        var entries = recovered.entries().subList(0, Math.toIntExact(commit - start.index()));
-        this.discarded = recovered.entries().size() - entries.size();
-        long term = recovered.hardState().term();
-
-        for (var change : changes(start, entries)) {
-            forced.add(new Entry(term, commit + forced.size() + 1, EntryType.CONF_CHANGE, RaftCodec.encode(change)));
+        var all = recovered.entries();
+        this.lastIndex = start.index() + all.size();
+        var entries = all.subList(0, ownRemoval(all, Math.toIntExact(commit - start.index())));
+        // The new cluster needs this member. Its removal, and the changes that rely on it, become empty entries.
+        for (var entry : all.subList(entries.size(), all.size())) {
+            forced.add(
+                    entry.type() == EntryType.NORMAL ? entry : Entry.normal(entry.term(), entry.index(), Bytes.EMPTY));
         }
-        var hardState = new HardState(term, recovered.hardState().vote(), commit + forced.size());
+        var saved = recovered.hardState();
+        // A crash can leave entries without the hard state of their term.
+        long term = Math.max(saved.term(), all.isEmpty() ? 0 : all.getLast().term());
+        long index = lastIndex;
+        for (var change : changes(start, entries)) {
+            forced.add(new Entry(term, ++index, EntryType.CONF_CHANGE, RaftCodec.encode(change)));
+        }
+        var hardState = new HardState(term, term == saved.term() ? saved.vote() : 0, index);
         this.content = new WalRecovery(
                 recovered.wal(), recovered.metadata(), hardState, joined(entries, forced), recovered.snapshots());
+    }
+
+    /** Returns the first place from this one on whose entry removes this member; the size if there is none. */
+    private int ownRemoval(List<Entry> entries, int from) {
+        for (int place = from; place < entries.size(); place++) {
+            var entry = entries.get(place);
+            if (entry.type() == EntryType.CONF_CHANGE) {
+                var change = RaftCodec.decodeConfChange(entry.data());
+                if (change.type() == ConfChangeType.REMOVE_NODE && change.nodeId() == own.id()) {
+                    return place;
+                }
+            }
+        }
+        return entries.size();
     }
 
     /** Returns a view, because the entries may not fit in memory. */
@@ -92,8 +119,8 @@ final class ForcedCluster {
         LOG.atWarn()
                 .addKeyValue("local-member-id", Long.toHexString(own.id()))
                 .addKeyValue("commit-index", commit)
-                .addKeyValue("discarded-entries", discarded)
-                .addKeyValue("membership-changes", forced.size())
+                .addKeyValue("kept-uncommitted-entries", lastIndex - commit)
+                .addKeyValue("membership-changes", content.hardState().commit() - lastIndex)
                 .log("forcing a new cluster with only this member");
         content.wal().append(forced, content.hardState());
         content.wal().sync();
