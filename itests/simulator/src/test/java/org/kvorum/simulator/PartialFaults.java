@@ -226,6 +226,7 @@ final class PartialFaults {
                 true,
                 member.fault(),
                 0,
+                0,
                 list,
                 member.diagnostics().repairs(),
                 SpaceStatus.UNKNOWN,

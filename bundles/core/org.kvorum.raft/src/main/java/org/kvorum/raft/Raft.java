@@ -272,6 +272,7 @@ public final class Raft {
                 consensus.applyWindow().applied(),
                 log.firstIndex(),
                 log.lastIndex(),
+                log.lastTerm(),
                 consensus.role().transferee(),
                 consensus.membership(),
                 consensus.role() instanceof Leader leader ? leader.peers() : new TreeMap<>());

@@ -14,6 +14,7 @@ import java.util.TreeMap;
  * @param applied the highest applied index
  * @param firstIndex the first index of the log
  * @param lastIndex the last index of the log; possibly not on disk yet
+ * @param lastTerm the term at that index
  * @param transferee the target of a running leadership transfer, 0 for none
  * @param confState the membership
  * @param peers the leader's view of each member, including itself, by id; empty if this member does not lead
@@ -25,6 +26,7 @@ public record RaftStatus(
         long applied,
         long firstIndex,
         long lastIndex,
+        long lastTerm,
         long transferee,
         ConfState confState,
         SortedMap<Long, PeerStatus> peers) {

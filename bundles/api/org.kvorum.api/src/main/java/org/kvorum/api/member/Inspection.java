@@ -16,6 +16,7 @@ import org.kvorum.bytes.Bytes;
  * @param joined whether it has {@linkplain KvorumMember#joined joined} its cluster, and so serves other methods too
  * @param fault its {@linkplain KvorumMember#fault fault}
  * @param lastIndex the last index of its log; 0 while it has a fault
+ * @param lastTerm the term at that index; 0 if it is unknown
  * @param members the members as applied there
  * @param repairs what it knows about repairs; the {@linkplain RepairReport.Cluster#token tokens} are not encoded
  * @param space its free space; without prefixes unless the caller may see all keys
@@ -32,6 +33,7 @@ public record Inspection(
         boolean joined,
         Optional<MemberFault> fault,
         long lastIndex,
+        long lastTerm,
         List<MemberInfo> members,
         RepairStatus repairs,
         SpaceStatus space,
@@ -64,6 +66,7 @@ public record Inspection(
                 false,
                 Optional.empty(),
                 0,
+                0,
                 List.of(),
                 RepairStatus.DISABLED,
                 SpaceStatus.UNKNOWN,
@@ -84,6 +87,7 @@ public record Inspection(
                 joined,
                 fault,
                 lastIndex,
+                lastTerm,
                 members,
                 repairs,
                 unnamed,

@@ -70,6 +70,7 @@ final class InspectionCodec {
                 .ifPresent(build ->
                         out.message(13, body -> body.string(1, build.version()).string(2, build.commit())));
         inspection.health().forEach(health -> out.bytesPresent(15, health.encode(0)));
+        out.varint(16, inspection.lastTerm());
         return out.varint(14, FEATURE_LEVEL).toBytes();
     }
 
@@ -246,6 +247,7 @@ final class InspectionCodec {
                 findNumber(2, in) != 0,
                 all(3, in).findFirst().map(fault -> new MemberFault(findNumber(1, fault) != 0, findText(2, fault))),
                 findNumber(4, in),
+                findNumber(16, in),
                 all(5, in).map(InspectionCodec::member).toList(),
                 repairs(findMessageOrEmpty(6, in)),
                 space(findMessageOrEmpty(7, in)),

@@ -22,6 +22,7 @@ final class InspectionTest {
                 true,
                 Optional.of(new MemberFault(true, "a checksum differs")),
                 17,
+                3,
                 List.of(new MemberInfo(-2, "m1", List.of("p1", "p2"), List.of("c1"), true)),
                 new RepairStatus(
                         true,

@@ -68,15 +68,16 @@ public final class InspectionService extends MemberRpcService {
         var fault = member.fault();
         boolean root = member.joined().isDone() && member.users().auth().checkRoot(context.caller()) == null;
         // The raft loop of a member with a fault may never respond.
-        CompletableFuture<Long> lastIndex = fault.isPresent()
-                ? CompletableFuture.completedFuture(0L)
-                : member.diagnostics().raft().thenApply(RaftStatus::lastIndex);
-        UnaryReplies.respond(lastIndex, reply, index -> {
+        CompletableFuture<Optional<RaftStatus>> status = fault.isPresent()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : member.diagnostics().raft().thenApply(Optional::of);
+        UnaryReplies.respond(status, reply, raft -> {
             var inspection = new Inspection(
                     clock.instant(),
                     member.joined().isDone(),
                     fault,
-                    index,
+                    raft.map(RaftStatus::lastIndex).orElse(0L),
+                    raft.map(RaftStatus::lastTerm).orElse(0L),
                     member.cluster().members(),
                     member.diagnostics().repairs(),
                     member.diagnostics().space(),

@@ -632,15 +632,37 @@ final class DiagnosisTest {
                         "m5",
                         "up to revision 60"),
                 row(
-                        "not the longest log",
-                        twoOfFive().with(4, m -> m.lastIndex = 130).with(5, m -> m.committed = 101),
-                        "m5",
+                        "the longest log",
+                        twoOfFive().with(4, m -> m.lastIndex = 130).with(5, m -> m.committed = m.lastIndex = 101),
+                        "m4",
                         "only the data of m1, m2, m3"),
                 row(
-                        "entries are discarded",
+                        "not a longer log of an earlier term",
+                        twoOfFive().with(4, m -> m.lastIndex = 130).with(4, m -> m.lastTerm = 1),
+                        "m5",
+                        ""),
+                row(
+                        "not a later term that may lack committed entries",
+                        twoOfFive()
+                                .all(m -> m.term = 4)
+                                .with(4, m -> m.lastIndex = 130)
+                                .with(4, m -> m.lastTerm = 3)
+                                .with(5, m -> m.committed = m.lastIndex = 101),
+                        "m5",
+                        ""),
+                row(
+                        "not the longest log of etcd, which discards its end",
+                        twoOfFive()
+                                .all(m -> m.kvorum = false)
+                                .with(4, m -> m.lastIndex = 130)
+                                .with(5, m -> m.committed = 101),
+                        "m5",
+                        ""),
+                row(
+                        "uncommitted entries are kept",
                         three().down(1, 2).leaderless().with(3, m -> m.lastIndex = 107),
                         "m3",
-                        "continues to index 107"),
+                        "continues to index 107; those entries may have been acknowledged, and a recovery applies"),
                 row(
                         "never a corrupt one",
                         twoOfFive().with(4, m -> m.committed = m.applied = 120).with(4, m -> m.fault = CORRUPTION),

@@ -61,6 +61,8 @@ final class Scene {
         long committed = 100;
         long applied = 100;
         long lastIndex = 100;
+        long lastTerm = 2;
+        long term = 2;
         long size = 1_000_000;
         long inUse = 1_000_000;
         String version = "3.7.5";
@@ -256,6 +258,7 @@ final class Scene {
                 true,
                 actor.fault,
                 actor.lastIndex,
+                actor.lastTerm,
                 members,
                 new RepairStatus(actor.autoRepair, known, actor.quarantined),
                 actor.space,
@@ -282,7 +285,7 @@ final class Scene {
                 new MemberStatus(
                         id,
                         actor.cluster,
-                        2,
+                        actor.term,
                         actor.leader,
                         actor.learner,
                         actor.committed,

@@ -123,6 +123,7 @@ final class PromotionTest {
                 1,
                 1,
                 1,
+                1,
                 0,
                 ConfState.EMPTY,
                 new TreeMap<>()));

@@ -117,7 +117,8 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         say(
                 "  3. ",
                 "Start " + name + " with its usual flags and --force-new-cluster (environment variable:"
-                        + " ETCD_FORCE_NEW_CLUSTER=true).");
+                        + " ETCD_FORCE_NEW_CLUSTER=true). If it already runs with that flag, first delete"
+                        + " member/kvorum/forced in its data directory.");
     }
 
     private Observation awaitLeader(SurvivingMember survivor) {
@@ -162,7 +163,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         say(
                 "  4. ",
                 "Remove --force-new-cluster from the flags of " + name
-                        + " now. Otherwise the next restart removes the other members again.");
+                        + ". Kvorum ignores it from now on, but etcd would remove the other members at each restart.");
         say(
                 "  5. ",
                 "Add one member at a time: run 'member add NAME --peer-urls URL --learner', start it with"

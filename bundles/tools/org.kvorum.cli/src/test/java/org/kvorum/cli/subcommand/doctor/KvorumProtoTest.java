@@ -119,6 +119,7 @@ final class KvorumProtoTest {
                 true,
                 Optional.of(new MemberFault(true, "r")),
                 17,
+                3,
                 List.of(MEMBER),
                 new RepairStatus(true, Map.of(3L, report("blank", 0)), List.of("q")),
                 new SpaceStatus(
@@ -169,6 +170,7 @@ final class KvorumProtoTest {
 
         assertSame(inspection, """
                 time_ms: 1 joined: true fault {corrupt: true reason: 'r'} last_index: 17 members %s max_learners: 4
+                last_term: 3
                 repairs {enabled: true reports {key: 3 value {%s blank: true}} quarantined: 'q'}
                 events {time_ms: 99 kind: 'k' action: 'a' text: 't' warning: true} build {version: 'v' commit: 'c'}
                 space {forecasts {limit: DISK free_bytes: 5 seconds_until_full: 6}
@@ -205,6 +207,7 @@ final class KvorumProtoTest {
                 Instant.EPOCH,
                 true,
                 Optional.empty(),
+                0,
                 0,
                 List.of(),
                 repairs,
