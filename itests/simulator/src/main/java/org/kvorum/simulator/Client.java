@@ -181,10 +181,6 @@ final class Client {
             var outcome = cause == null ? null : Translation.outcome(cause);
             if (cause instanceof RequestException refused) {
                 world.trace().add(() -> "client " + number + " #" + id + " hears " + refused.error());
-                if (refused.error() == ErrorCode.NO_SPACE && scenario.get(Scenario.QUOTA_BYTES) != 0) {
-                    // As in etcd, a committed write that exceeds the quota is executed nevertheless.
-                    return Outcome.UNKNOWN;
-                }
                 if (refused.error() == ErrorCode.LEARNER_UNSUPPORTED) {
                     home = dice.oneOf(world.machines());
                 }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -227,6 +228,26 @@ class MemberTest {
             var alarm = member.maintenance().alarms(0).get(0);
             get(propose(member, new AlarmRequest(2, alarm.memberId(), alarm.alarm())));
             put(member, "small", "fits");
+        }
+    }
+
+    /** The puts are admitted together, so that some exceed the quota only when they are applied. */
+    @Test
+    void aPutThatIsRefusedForSpaceIsNotApplied() throws Exception {
+        settings.put("quota-backend-bytes", "53248");
+        try (var running = start("memory")) {
+            var member = running.member();
+            var results = new TreeMap<String, CompletableFuture<Boolean>>();
+            for (int i = 10; i < 74; i++) {
+                results.put(
+                        "key" + i,
+                        propose(member, putRequest("key" + i, "x".repeat(4096)))
+                                .handle((result, failure) -> failure == null));
+            }
+            results.values().removeIf(succeeded -> !succeeded.join());
+
+            assertThat(keys(member)).containsExactlyElementsOf(results.keySet());
+            assertRefused(ErrorCode.NO_SPACE, propose(member, putRequest("more", "x".repeat(4096))));
         }
     }
 

@@ -22,7 +22,7 @@ public final class KvorumException extends RuntimeException {
             ErrorCode.DEADLINE_EXCEEDED,
             ErrorCode.REQUEST_CANCELED,
             ErrorCode.TXN_RESPONSE_TOO_LARGE,
-            // As in etcd, a write that exceeds the quota only after its commit is applied.
+            // etcd applies a write that exceeds the quota only after its commit, and still returns this error.
             ErrorCode.NO_SPACE,
             ErrorCode.MEMBER_CORRUPT,
             ErrorCode.CONNECTION_LOST,
