@@ -2,12 +2,14 @@
 package org.kvorum.mvcc;
 
 import java.time.Duration;
-import java.util.Set;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvOptions;
@@ -24,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes the records of compacted revisions, one compaction after the other, in slices on the background loop. Reads
  * the published index to learn which records to keep; no other thread waits for it. It pauses between the slices
- * ({@link CompactionPace}), but only for the configured interval while the next compaction waits.
+ * ({@link CompactionPace}), but only for the configured interval while the next compaction waits. All compactions that
+ * arrive during one are merged, so that a client that compacts faster causes no backlog.
  *
  * <p>The apply loop compacts the index itself, but only up to {@link #indexFloor()}: until then the index is needed to
  * determine which records to keep. The deletion in batches, and the hash that it computes, follow etcd's design.
@@ -54,8 +57,14 @@ final class Compactor {
     private final StoreSeries series;
     private final FailPoints failPoints;
     private final AtomicInteger unfinished = new AtomicInteger();
-    private final Set<Job> waiting = ConcurrentHashMap.newKeySet();
-    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+
+    /** Guards the next three fields. It is not the lock of a slice, for which the apply loop must not wait. */
+    private final Object queue = new Object();
+
+    private @Nullable Job running;
+    private @Nullable Job next;
+    private boolean nextMayBegin;
+
     private volatile long indexFloor = -1;
     private boolean closed;
 
@@ -86,7 +95,7 @@ final class Compactor {
      * @param hashed whether to keep the computed hash, which is valid only if the previous compaction had finished
      * @param removed completes when the records are deleted
      */
-    record Job(long revision, long previous, boolean hashed, CompletableFuture<Void> removed) {}
+    private record Job(long revision, long previous, boolean hashed, CompletableFuture<Void> removed) {}
 
     /** Returns whether no compaction is announced or running. */
     boolean idle() {
@@ -98,21 +107,48 @@ final class Compactor {
         return indexFloor;
     }
 
-    /** Registers a job that will be started later; the compactor is not idle from now on. */
-    void announce() {
-        unfinished.incrementAndGet();
+    /**
+     * Registers a compaction, which waits for {@link #start}; the compactor is not idle from now on. If another one is
+     * still waiting, both become one, as after a restart. Apply loop only.
+     *
+     * @param hashed see {@link Job}
+     * @return completes when the records are deleted
+     */
+    CompletableFuture<Void> announce(long revision, long previous, boolean hashed) {
+        synchronized (queue) {
+            var merged = next;
+            if (merged == null) {
+                unfinished.incrementAndGet();
+            }
+            var job = merged == null
+                    ? new Job(revision, previous, hashed, new CompletableFuture<>())
+                    : new Job(revision, merged.previous, false, merged.removed);
+            next = job;
+            nextMayBegin = false;
+            return job.removed;
+        }
     }
 
-    /**
-     * Starts an announced job after all earlier ones. Call it after the compaction was published, from one thread at a
-     * time.
-     */
-    void start(Job job) {
-        var before = last;
-        last = job.removed;
-        waiting.add(job);
-        var _ = job.removed.whenComplete((done, failure) -> waiting.remove(job));
-        var _ = before.whenComplete((done, failure) -> loop.execute(() -> begin(job, OPEN_READS_WAITS)));
+    /** Lets the announced compactions begin after the running one. Call it when they are published. Apply loop only. */
+    void start() {
+        synchronized (queue) {
+            nextMayBegin = true;
+        }
+        beginNext();
+    }
+
+    private void beginNext() {
+        Job job;
+        synchronized (queue) {
+            job = next;
+            if (job == null || !nextMayBegin || (running != null && !running.removed.isDone())) {
+                return;
+            }
+            running = job;
+            next = null;
+        }
+        var _ = job.removed.whenComplete((done, failure) -> beginNext());
+        loop.execute(() -> begin(job, OPEN_READS_WAITS));
     }
 
     private void begin(Job job, int waits) {
@@ -133,7 +169,12 @@ final class Compactor {
             closed = true;
         }
         // fail them here: the loop may be closed before it runs another slice
-        waiting.forEach(job -> job.removed.completeExceptionally(new CancellationException("the store was closed")));
+        List<Job> jobs;
+        synchronized (queue) {
+            jobs = Stream.of(running, next).filter(Objects::nonNull).toList();
+            next = null;
+        }
+        jobs.forEach(job -> job.removed.completeExceptionally(new CancellationException("the store was closed")));
     }
 
     /** The progress of a job. */
@@ -239,17 +280,17 @@ final class Compactor {
         }
         failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_BATCH);
         var pause = pass.pause(start);
-        Runnable next = () -> loop.schedule(pause, () -> slice(pass, number + 1));
+        Runnable proceed = () -> loop.schedule(pause, () -> slice(pass, number + 1));
         if (number % SLICES_AHEAD == 0) {
             var _ = backend.commit().whenComplete((done, failure) -> {
                 if (failure == null) {
-                    next.run();
+                    proceed.run();
                 } else {
                     job.removed.completeExceptionally(failure);
                 }
             });
         } else {
-            next.run();
+            proceed.run();
         }
     }
 

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
@@ -49,7 +47,6 @@ final class MvccStore implements KvStore {
     private final CompactionHashes compactionHashes = new CompactionHashes();
     private final StoreHashes hashes;
     private final KvListeners listeners = new KvListeners();
-    private final List<Compactor.Job> unpublishedJobs = new ArrayList<>();
 
     /** This and the next fields, except for the snapshot, belong to the apply loop. */
     private RevisionWriter writer;
@@ -128,9 +125,8 @@ final class MvccStore implements KvStore {
 
     private void resumeCompaction(Restorer.Restored restored) {
         if (restored.scheduled() > restored.finished()) {
-            compactor.announce();
-            compactor.start(
-                    new Compactor.Job(restored.scheduled(), restored.finished(), false, new CompletableFuture<>()));
+            var _ = compactor.announce(restored.scheduled(), restored.finished(), false);
+            compactor.start();
         }
     }
 
@@ -264,13 +260,11 @@ final class MvccStore implements KvStore {
         if (revision > writer.revision()) {
             return new CompactResult.Refused(ErrorCode.FUTURE_REVISION);
         }
-        var job = new Compactor.Job(revision, compactRevision, compactor.idle(), new CompletableFuture<>());
+        var removed = compactor.announce(revision, compactRevision, compactor.idle());
         compactRevision = revision;
         backend.put(Bucket.META, Restorer.SCHEDULED_COMPACTION, RevisionKey.start(revision));
-        compactor.announce();
-        unpublishedJobs.add(job);
         hints.compacted();
-        return new CompactResult.Accepted(writer.revision(), job.removed());
+        return new CompactResult.Accepted(writer.revision(), removed);
     }
 
     @Override
@@ -286,11 +280,10 @@ final class MvccStore implements KvStore {
             measureIndex();
         }
         hints.published(published, records.writtenBytes());
-        if (!unpublishedJobs.isEmpty()) {
+        if (compactRevision != before.compactRevision()) {
             failPoints.reach(FailPoint.COMPACT_BEFORE_COMMIT_SCHEDULED_COMPACT);
             var _ = backend.commit().thenRun(() -> failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT));
-            unpublishedJobs.forEach(compactor::start);
-            unpublishedJobs.clear();
+            compactor.start();
         }
         writer.announce();
     }
@@ -356,7 +349,7 @@ final class MvccStore implements KvStore {
     @Override
     public void replaceBy(Successor successor, Runnable switchOver) {
         var restored = (Restorer.Restored) successor;
-        assert writer.isAnnounced() && unpublishedJobs.isEmpty() : "unpublished writes";
+        assert writer.isAnnounced() && compactRevision == published.compactRevision() : "unpublished writes";
         assert writer.revision() <= restored.revision() : "an older state";
         compactor.close();
         hints.close();

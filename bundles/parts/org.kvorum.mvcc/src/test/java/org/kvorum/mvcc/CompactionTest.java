@@ -4,6 +4,8 @@ package org.kvorum.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.mvcc.Bench.rangeOf;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -159,6 +161,44 @@ final class CompactionTest {
         assertThat(bench.store.hashKv(3)).isEqualTo(new KvHash.Compacted());
         assertThat(bench.store.hashKv(4)).isInstanceOf(KvHash.Value.class);
         assertThat(bench.store.hashKv(14)).isEqualTo(new KvHash.FutureRevision());
+    }
+
+    /** Otherwise a client that compacts after each write fills the heap with waiting compactions. */
+    @Test
+    void compactionsThatWaitBecomeOne() {
+        var removals = Collections.newSetFromMap(new IdentityHashMap<CompletableFuture<Void>, Boolean>());
+        for (int i = 0; i < 100; i++) {
+            removals.add(((CompactResult.Accepted) bench.compact(bench.put("a", "" + i))).removed());
+        }
+        assertThat(removals).hasSize(2);
+
+        bench.loop.runAll();
+
+        assertThat(removals).allSatisfy(removed -> assertThat(removed).isCompleted());
+        assertThat(records()).isEqualTo("101");
+        assertThat(bench.store.compactionHashes())
+                .extracting(KvHash.Value::hashRevision)
+                .containsExactly(2L);
+        bench.settle();
+        assertThat(bench.store.isCompactingIndex()).isFalse();
+    }
+
+    @Test
+    void aMergedCompactionDeletesNothingBeforeItIsPublished() {
+        for (int i = 0; i < 5; i++) {
+            bench.put("a", "" + i);
+        }
+        bench.compact(2);
+        bench.compact(3);
+        var merged = (CompactResult.Accepted) bench.store.compact(6);
+        bench.loop.runAll();
+        assertThat(bench.get("a", "", 3)).isEqualTo("a=1");
+
+        bench.store.publish();
+        bench.loop.runAll();
+
+        assertThat(merged.removed()).isCompleted();
+        assertThat(records()).isEqualTo("6");
     }
 
     @Test
