@@ -52,7 +52,8 @@ final class Node {
 
     /** Returns the index of the key, or {@code -1 - index} of its insertion point. */
     int find(Bytes key) {
-        int low = 0;
+        // The first child also takes the keys below its bound, so that bound may be above the next ones.
+        int low = leaf ? 0 : 1;
         int high = size - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
@@ -71,7 +72,7 @@ final class Node {
 
     int childIndex(Bytes key) {
         int index = find(key);
-        return index >= 0 ? index : Math.max(0, -2 - index);
+        return index >= 0 ? index : -2 - index;
     }
 
     void insert(int index, byte[] key, Object slot) {
