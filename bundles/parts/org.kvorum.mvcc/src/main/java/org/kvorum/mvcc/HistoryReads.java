@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.CompactedException;
+import org.kvorum.api.kv.HeldHistory;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.StoredRevision;
@@ -28,7 +29,12 @@ final class HistoryReads {
 
     /** See {@link KvStore#history}. */
     KvStore.History read(long fromRevision, long toRevision, int eventsMax, long bytesMax) {
-        requireReadable(fromRevision);
+        return read(fromRevision, toRevision, eventsMax, bytesMax, null);
+    }
+
+    private KvStore.History read(
+            long fromRevision, long toRevision, int eventsMax, long bytesMax, OpenReads.@Nullable Hold hold) {
+        requireReadable(fromRevision, hold);
         var events = new ArrayList<KvEvent>();
         long last = Math.max(toRevision, fromRevision - 1);
         try (var view = backend.view();
@@ -56,7 +62,7 @@ final class HistoryReads {
             }
         }
         // Records that were compacted during the read may be missing from the events.
-        requireReadable(fromRevision);
+        requireReadable(fromRevision, hold);
         return new KvStore.History(events, last);
     }
 
@@ -73,8 +79,31 @@ final class HistoryReads {
         throw compacted();
     }
 
-    private void requireReadable(long revision) {
-        if (revision < published.get().compactRevision()) {
+    /** Holds the records of a revision and all later ones. No compaction above it may have begun. */
+    HeldHistory hold(long kept, long bytesMax) {
+        var hold = openReads.hold(kept);
+        return new HeldHistory() {
+            @Override
+            public KvStore.History history(long fromRevision, long toRevision, int eventsMax) {
+                return read(fromRevision, toRevision, eventsMax, bytesMax, hold);
+            }
+
+            @Override
+            public StoredRevision openRevision(long revision) {
+                var inner = openReads.holdWithin(hold, revision - 1);
+                return inner == null ? open(revision) : new Revision(revision, true, inner);
+            }
+
+            @Override
+            public void close() {
+                hold.release();
+            }
+        };
+    }
+
+    private void requireReadable(long revision, OpenReads.@Nullable Hold hold) {
+        boolean held = hold != null && hold.revision() <= revision && hold.isHeld();
+        if (!held && revision < published.get().compactRevision()) {
             throw compacted();
         }
     }

@@ -8,6 +8,7 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.CompactResult;
+import org.kvorum.api.kv.HeldHistory;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvListener;
@@ -57,6 +58,9 @@ final class MvccStore implements KvStore {
 
     /** The compact revision with unpublished compactions. */
     private long compactRevision;
+
+    /** The revision up to which the compactor may be deleting records. */
+    private long startedCompactRevision;
 
     private volatile PublishedState published;
     private volatile long indexBytes;
@@ -124,6 +128,7 @@ final class MvccStore implements KvStore {
     }
 
     private void resumeCompaction(Restorer.Restored restored) {
+        startedCompactRevision = compactRevision;
         if (restored.scheduled() > restored.finished()) {
             var _ = compactor.announce(restored.scheduled(), restored.finished(), false);
             compactor.start();
@@ -280,12 +285,17 @@ final class MvccStore implements KvStore {
             measureIndex();
         }
         hints.published(published, records.writtenBytes());
-        if (compactRevision != before.compactRevision()) {
+        boolean compacts = compactRevision != before.compactRevision();
+        if (compacts) {
             failPoints.reach(FailPoint.COMPACT_BEFORE_COMMIT_SCHEDULED_COMPACT);
             var _ = backend.commit().thenRun(() -> failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT));
+        }
+        // Before the compaction begins, so that a listener can hold what it will read.
+        writer.announce();
+        if (compacts) {
+            startedCompactRevision = compactRevision;
             compactor.start();
         }
-        writer.announce();
     }
 
     @Override
@@ -316,6 +326,12 @@ final class MvccStore implements KvStore {
     @Override
     public StoredRevision openRevision(long revision) {
         return history.open(revision);
+    }
+
+    @Override
+    public HeldHistory holdHistory(long fromRevision) {
+        // One revision more, for the previous values.
+        return history.hold(Math.max(fromRevision - 1, startedCompactRevision), options.historyBytesMax());
     }
 
     @Override

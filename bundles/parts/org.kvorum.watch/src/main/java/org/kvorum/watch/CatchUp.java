@@ -58,7 +58,10 @@ final class CatchUp {
         for (var stream : List.copyOf(laggards)) {
             if (stream.accepts()) {
                 for (var watcher : List.copyOf(stream.lagging())) {
-                    if (watcher.nextRevision < compactRevision) {
+                    // Events after the creation of a watcher are still delivered if they are in memory.
+                    boolean kept =
+                            watcher.createRevision < watcher.nextRevision && recent.first() <= watcher.nextRevision;
+                    if (watcher.nextRevision < compactRevision && !kept) {
                         stream.compacted(watcher, compactRevision);
                     } else {
                         (watcher.nextRevision >= recent.first() ? near : far).add(watcher);

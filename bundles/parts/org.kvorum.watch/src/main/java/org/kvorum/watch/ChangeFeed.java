@@ -13,6 +13,7 @@ import org.kvorum.api.kv.KvListener;
  */
 final class ChangeFeed implements KvListener {
     private final HubLimits limits;
+    private final DroppedRevisions dropped;
     private final BooleanSupplier heard;
     private final Runnable wake;
     private List<Change> waiting = new ArrayList<>();
@@ -27,8 +28,9 @@ final class ChangeFeed implements KvListener {
      * @param heard whether there is any stream; after opening the first one, the hub must call {@link #take()}
      * @param wake makes the hub call {@link #take()}
      */
-    ChangeFeed(HubLimits limits, long revision, BooleanSupplier heard, Runnable wake) {
+    ChangeFeed(HubLimits limits, long revision, DroppedRevisions dropped, BooleanSupplier heard, Runnable wake) {
         this.limits = limits;
+        this.dropped = dropped;
         this.heard = heard;
         this.reportedRevision = revision;
         this.wake = wake;
@@ -50,6 +52,8 @@ final class ChangeFeed implements KvListener {
                 waiting.add(change);
                 waitingBytes += bytes;
                 waitingEvents += events.size();
+            } else {
+                dropped.add(revision);
             }
             asleep = !awake;
             awake = true;

@@ -46,6 +46,7 @@ final class LoopWatchHub implements WatchHub {
     private final EventLoop loop;
     private final CounterSeries events;
     private final ChangeFeed feed;
+    private final DroppedRevisions dropped;
     private final ArrayDeque<Change> backlog = new ArrayDeque<>();
     private final WatcherIndex synced;
     private final RecentChanges recent;
@@ -84,7 +85,8 @@ final class LoopWatchHub implements WatchHub {
         this.events = events;
         this.roundBytesMax = Math.min(ROUND_BYTES_MAX, limits.roundBytesMax() / 4);
         this.store = store;
-        this.revisions = new OpenRevisions(store);
+        this.dropped = new DroppedRevisions(store);
+        this.revisions = new OpenRevisions(dropped);
         this.options = options;
         this.random = random;
         this.loop = loop;
@@ -95,7 +97,7 @@ final class LoopWatchHub implements WatchHub {
         this.synced = new WatcherIndex(weights);
         this.recent = new RecentChanges(limits, processed);
         this.matching = new EventMatcher(store, limits.roundBytesMax());
-        this.feed = new ChangeFeed(limits, processed, () -> 0 < streamCount.get(), () -> run(this::drain));
+        this.feed = new ChangeFeed(limits, processed, dropped, () -> 0 < streamCount.get(), () -> run(this::drain));
         this.catchUp = new CatchUp(this, store, recent, weights, matching);
     }
 
@@ -170,6 +172,7 @@ final class LoopWatchHub implements WatchHub {
         store.removeListener(feed);
         closed = true;
         revisions.close();
+        dropped.releaseUpTo(Long.MAX_VALUE);
     }
 
     /** Runs a task on the loop, then flushes the messages it has sent. */
@@ -201,7 +204,7 @@ final class LoopWatchHub implements WatchHub {
         drainAgain = false;
         if (streams.isEmpty()) {
             // the first stream will continue at the revision of that time
-            feed.take();
+            dropped.releaseUpTo(feed.take().reportedRevision());
             backlog.clear();
             return;
         }
@@ -220,6 +223,7 @@ final class LoopWatchHub implements WatchHub {
             done = step();
             changes += done;
         } while (done > 0 && changes < SLICE_CHANGES_MAX && sliceBytes < SLICE_BYTES_MAX);
+        dropped.releaseUpTo(processed);
         answerProgressRequests();
         if (done > 0 && !drainAgain) {
             drainAgain = true;
@@ -243,7 +247,7 @@ final class LoopWatchHub implements WatchHub {
 
     private int fillGap(long until) {
         try {
-            var history = store.history(processed + 1, until, GAP_EVENTS_MAX);
+            var history = dropped.history(processed + 1, until, GAP_EVENTS_MAX);
             if (history.lastRevision() == processed) {
                 deliverLarge(processed + 1);
                 return SLICE_CHANGES_MAX;
@@ -258,7 +262,8 @@ final class LoopWatchHub implements WatchHub {
             processed = history.lastRevision();
             return Math.max(1, changes);
         } catch (CompactedException e) {
-            // Treat all watchers as lagging; CatchUp then finds those whose events are compacted.
+            // A snapshot has skipped these revisions, or the compaction has waited too long for the hub. Treat all
+            // watchers as lagging; CatchUp then finds those whose events are compacted.
             streams.forEach(stream -> stream.watchers().forEach(watcher -> lag(watcher, processed + 1)));
             processed = until;
             recent.clear(until);

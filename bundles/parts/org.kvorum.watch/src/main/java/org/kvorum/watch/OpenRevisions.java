@@ -8,17 +8,17 @@ import org.kvorum.api.kv.StoredRevision;
 
 /** The stored revisions that a hub keeps from being compacted. Hub loop only, except {@link #close}. */
 final class OpenRevisions implements AutoCloseable {
-    private final KvStore store;
+    private final DroppedRevisions source;
     private final Set<Shared> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    OpenRevisions(KvStore store) {
-        this.store = store;
+    OpenRevisions(DroppedRevisions source) {
+        this.source = source;
     }
 
     /** See {@link KvStore#openRevision}. The caller is the first user. */
     Shared open(long revision) {
-        var shared = new Shared(revision, store.openRevision(revision));
+        var shared = new Shared(revision, source.openRevision(revision));
         open.add(shared);
         if (closed) {
             shared.stored.close();

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.CompactedException;
+import org.kvorum.api.kv.HeldHistory;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
@@ -162,6 +163,25 @@ final class FakeStore implements KvStore {
             events.addAll(revisions.get((int) revision++));
         }
         return new History(events, revision - 1);
+    }
+
+    /** A compaction of this store waits for nobody. */
+    @Override
+    public HeldHistory holdHistory(long fromRevision) {
+        return new HeldHistory() {
+            @Override
+            public History history(long from, long to, int eventsMax) {
+                return FakeStore.this.history(from, to, eventsMax);
+            }
+
+            @Override
+            public StoredRevision openRevision(long revision) {
+                return FakeStore.this.openRevision(revision);
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Override

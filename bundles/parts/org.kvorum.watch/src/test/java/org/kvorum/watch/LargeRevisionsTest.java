@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
@@ -64,6 +65,36 @@ final class LargeRevisionsTest {
             }
         }
         assertThat(storedMessages).isGreaterThan(100);
+    }
+
+    /** The hub runs only after the large deletion, the puts and the compaction. */
+    @Test
+    void aCompactionThatOvertakesTheHubCancelsNoWatcher() {
+        for (int seed = 0; seed < 6; seed++) {
+            // Short keys, so that the puts stay in memory while a watcher is busy with the deletion.
+            var world = new World(seed * SIZES.length);
+            world.put(0, 2000, 0);
+            var ofDeleted = world.new Client(Integer.MAX_VALUE);
+            ofDeleted.watch(new KeyRange(world.key(0), world.key(1500)), 3, true, false);
+            var ofOthers = world.new Client(Integer.MAX_VALUE);
+            ofOthers.watch(new KeyRange(world.key(3000), world.key(3010)), 3, false, false);
+            List.of(ofDeleted, ofOthers).forEach(World.Client::finish);
+            world.delete(0, 2000);
+            for (int i = 0; i <= seed % 3; i++) {
+                world.put(3000 + i, 3001 + i, 10);
+            }
+
+            var compaction = (CompactResult.Accepted) world.store.compact(world.store.revision());
+            world.store.publish();
+
+            for (var client : List.of(ofDeleted, ofOthers)) {
+                client.finish();
+                assertThat(client.watches).as("seed %d", seed).noneMatch(watch -> watch.canceled);
+                client.check();
+            }
+            world.loop.pass(Duration.ofSeconds(1));
+            assertThat(compaction.removed()).as("seed %d", seed).isCompleted();
+        }
     }
 
     @Test

@@ -126,6 +126,12 @@ public interface KvStore extends AutoCloseable {
     StoredRevision openRevision(long revision);
 
     /**
+     * Keeps the changes from a revision on readable; reads nothing. Only for a {@link KvListener} that is being told of
+     * this revision: no compaction that is published together with it has begun then. The caller closes the result.
+     */
+    HeldHistory holdHistory(long fromRevision);
+
+    /**
      * Computes etcd's HashKV up to the revision; 0 for the current one. Reads all records, which takes seconds for a
      * large store.
      */
