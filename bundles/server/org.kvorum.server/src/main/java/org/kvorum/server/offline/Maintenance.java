@@ -121,7 +121,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
      * Works on the state of a member. An engine that is not durable has only a snapshot, so the log is added to that.
      */
     private <T> T read(MemberSettings member, boolean needsLog, Work<T> work) throws IOException {
-        try (var stopped = new StoppedMember(parts, member)) {
+        try (var stopped = StoppedMember.forReading(parts, member)) {
             if (needsLog || !stopped.files().engine().durable()) {
                 stopped.log();
             }
@@ -130,7 +130,10 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
                 if (!stopped.files().engine().durable()) {
                     stopped.requireContinued(state.backend());
                     applyCommitted(stopped.log(), state);
-                } else if (needsLog && state.index() < stopped.log().hardState().commit()) {
+                    return work.on(state);
+                }
+                state.backend().holdCommits();
+                if (needsLog && state.index() < stopped.log().hardState().commit()) {
                     LoggerFactory.getLogger(Maintenance.class)
                             .atWarn()
                             .addKeyValue("consistent-index", state.index())
@@ -153,14 +156,11 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     /** Reads the state of a member without changing it. A durable engine needs no WAL for that. */
     public Stored stored(MemberSettings member) throws IOException {
-        Work<Stored> work = state -> {
-            state.backend().holdCommits();
-            return new Stored(
-                    state.index(),
-                    state.revision(),
-                    state.store().keys(),
-                    parts.memberships().open(state.backend(), Integer.MAX_VALUE).members());
-        };
+        Work<Stored> work = state -> new Stored(
+                state.index(),
+                state.revision(),
+                state.store().keys(),
+                parts.memberships().open(state.backend(), Integer.MAX_VALUE).members());
         return read(member, false, work);
     }
 
@@ -246,7 +246,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public List<Finding> check(MemberSettings member) throws IOException {
-        try (var stopped = new StoppedMember(parts, member)) {
+        try (var stopped = StoppedMember.forReading(parts, member)) {
             return new FileCheck(parts, stopped).run();
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());

@@ -24,6 +24,7 @@ import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
 import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
@@ -47,13 +48,30 @@ public final class StoppedMember implements AutoCloseable {
      * @throws IOException if it has no data, or its engine is not installed
      */
     public StoppedMember(MemberParts parts, MemberSettings member) throws IOException {
+        this(parts, member, member);
+    }
+
+    /**
+     * Like the constructor, for a caller that commits nothing. The store is not made durable when it is opened, so that
+     * it can be read from a disk that takes no writes.
+     */
+    public static StoppedMember forReading(MemberParts parts, MemberSettings member) throws IOException {
+        return new StoppedMember(parts, member, member.with(Setting.UNSAFE_NO_FSYNC, true));
+    }
+
+    private StoppedMember(MemberParts parts, MemberSettings member, MemberSettings ofStore) throws IOException {
         this.parts = parts;
         this.options = new ServerSettings(member);
         this.disk = parts.environment().disk();
         this.resources = new TrackingEnvironment(parts.environment());
         options.format().requireSupported(disk);
         this.files = StateFiles.of(
-                disk, parts.databases(), engine(), options, parts.environment().memory(), Hints.NONE);
+                disk,
+                parts.databases(),
+                engine(),
+                new ServerSettings(ofStore),
+                parts.environment().memory(),
+                Hints.NONE);
         requireUnused(parts.environment(), member);
         if (disk.exists(lockFile(options))) {
             resources.track(disk.lock(lockFile(options)));
