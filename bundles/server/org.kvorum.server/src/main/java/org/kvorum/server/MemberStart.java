@@ -146,7 +146,7 @@ public final class MemberStart implements StartedMember {
         LOG.atWarn()
                 .addKeyValue("path", file.path())
                 .log("ignoring --force-new-cluster, because the last start had it too; remove the flag. To force a new"
-                        + " cluster again, delete this file, or start the member once without the flag");
+                        + " cluster again, delete this file");
         return given.with(Setting.FORCE_NEW_CLUSTER, false);
     }
 
@@ -380,7 +380,7 @@ public final class MemberStart implements StartedMember {
         var unused = member.ready().thenRun(() -> ready.complete(member));
     }
 
-    /** A repair may have quarantined the file. */
+    /** A quarantine that has failed halfway may have moved the file. */
     private void keepIgnoringForce() {
         try {
             forcedFile().create();

@@ -45,10 +45,10 @@ public record Quarantine(Environment environment, ServerSettings options) {
             Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME, DataFormat.NAME);
 
     /**
-     * What stays there in any case: the state of the repair, settings that were changed at run time, the socket of the
-     * shell, and caches.
+     * What stays there in any case: the state of the repair, the {@link ForcedFile}, settings that were changed at run
+     * time, the socket of the shell, and caches.
      */
-    private static final Pattern STAYING = Pattern.compile("events|repair-state|config|shell|cache-.*");
+    private static final Pattern STAYING = Pattern.compile("events|repair-state|forced|config|shell|cache-.*");
 
     /** Makes a change while other processes are kept out of the data directory. */
     public <T> T locked(RecoveringMember.LockedStep<T> change) throws IOException {

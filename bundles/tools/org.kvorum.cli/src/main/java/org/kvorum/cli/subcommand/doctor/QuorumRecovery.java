@@ -117,8 +117,8 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         say(
                 "  3. ",
                 "Start " + name + " with its usual flags and --force-new-cluster (environment variable:"
-                        + " ETCD_FORCE_NEW_CLUSTER=true). If it already runs with that flag, first delete"
-                        + " member/kvorum/forced in its data directory.");
+                        + " ETCD_FORCE_NEW_CLUSTER=true). First delete member/kvorum/forced in its"
+                        + " data directory, if an earlier recovery has left it.");
     }
 
     private Observation awaitLeader(SurvivingMember survivor) {
@@ -160,10 +160,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
     }
 
     private void printNextSteps(String name) {
-        say(
-                "  4. ",
-                "Remove --force-new-cluster from the flags of " + name
-                        + ". Kvorum ignores it from now on, but etcd would remove the other members at each restart.");
+        say("  4. ", "Remove --force-new-cluster from the flags of " + name + " now, and restart it.");
         say(
                 "  5. ",
                 "Add one member at a time: run 'member add NAME --peer-urls URL --learner', start it with"
