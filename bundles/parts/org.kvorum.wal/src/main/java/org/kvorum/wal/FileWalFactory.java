@@ -162,7 +162,7 @@ public final class FileWalFactory implements WalFactory {
             for (var name : names) {
                 locks.add(name, directory.resolve(name.toString()));
             }
-            var last = names.get(names.size() - 1);
+            var last = names.getLast();
             var path = directory.resolve(last.toString());
             var positions = new EntryIndex(disk, options);
             List<Entry> entries;

@@ -153,7 +153,7 @@ public final class MemberStart implements StartedMember {
     private MemberStart begin(@Nullable Corruption known) {
         try {
             // An invalid value must not be found only after a discovery or a repair.
-            var unused = new ServerSettings(config).maxClusterVersion();
+            var _ = new ServerSettings(config).maxClusterVersion();
             // A WAL that was missing may be back.
             if (recovery != null && known != null && !(known.part() == Corruption.Part.LOG && known.intact())) {
                 requireKnownFormat();
@@ -181,13 +181,13 @@ public final class MemberStart implements StartedMember {
         // Before a repair changes the cluster, this attempt also shows that the disk and the settings are usable.
         boolean forced = config.get(Setting.FORCE_NEW_CLUSTER);
         try {
-            var finding = findingFile().read().filter(any -> hasLog && !forced);
+            var finding = findingFile().read().filter(_ -> hasLog && !forced);
             if (finding.isPresent()) {
                 throw findingFile().refusal(finding.get());
             }
             run(how instanceof RecoveryOutcome.Bootstrap ? discover().join() : config, how);
         } catch (RuntimeException e) {
-            var found = CorruptionClassifier.of(e).filter(any -> !forced).orElse(null);
+            var found = CorruptionClassifier.of(e).filter(_ -> !forced).orElse(null);
             if (recovery == null || (found == null && !(e instanceof NoDataException))) {
                 throw e;
             }
@@ -233,7 +233,7 @@ public final class MemberStart implements StartedMember {
     /** Enters a state, and starts again with its outcome. Called under the lock. */
     private void await(State waiting, CompletableFuture<RecoveryOutcome> outcome) {
         state = waiting;
-        var unused = outcome.thenAcceptAsync(this::proceed, loop())
+        var _ = outcome.thenAcceptAsync(this::proceed, loop())
                 .whenCompleteAsync(
                         (done, error) -> {
                             if (error != null) {
@@ -346,7 +346,7 @@ public final class MemberStart implements StartedMember {
         var finding = found.filter(each -> each.part().isRecorded());
         // The leader may be the one with the wrong volume, and only a recovery would delete the file when it has gone.
         // So a member tries again at its next start, as in etcd, unless it would then run a second cluster.
-        var recorded = finding.filter(any -> recovery != null || alone);
+        var recorded = finding.filter(_ -> recovery != null || alone);
         recorded.ifPresent(findingFile()::write);
         if (recovery != null && found.isPresent()) {
             corruption = found.get();
@@ -377,7 +377,7 @@ public final class MemberStart implements StartedMember {
                 allowForce();
             }
         }
-        var unused = member.ready().thenRun(() -> ready.complete(member));
+        var _ = member.ready().thenRun(() -> ready.complete(member));
     }
 
     /** A quarantine that has failed halfway may have moved the file. */

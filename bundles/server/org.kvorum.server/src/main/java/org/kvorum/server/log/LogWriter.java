@@ -215,8 +215,7 @@ public final class LogWriter {
                     }
                 }
                 failPoints.reach(FailPoint.RAFT_BEFORE_SAVE);
-                boolean ends =
-                        ready == batch.get(batch.size() - 1) || ready.snapshot().isPresent();
+                boolean ends = ready == batch.getLast() || ready.snapshot().isPresent();
                 wal.append(ready.entries(), ends ? waiting : null);
                 waiting = ends ? null : waiting;
             }

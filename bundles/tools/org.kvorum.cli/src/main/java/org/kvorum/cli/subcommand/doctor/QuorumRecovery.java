@@ -94,7 +94,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
                         + seen.status().revision() + ".db"
                 : given;
         try {
-            var unused = new SnapshotDownload(call, file).from(seen.endpoint());
+            var _ = new SnapshotDownload(call, file).from(seen.endpoint());
             say("", "Saved a snapshot of " + survivor.member().name() + " to " + file + ".");
             return true;
         } catch (CommandFailure failure) {
