@@ -3,6 +3,7 @@ package org.kvorum.tls;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1BMPString;
@@ -14,6 +15,7 @@ import org.bouncycastle.asn1.ASN1Set;
 import org.bouncycastle.asn1.ASN1String;
 import org.bouncycastle.asn1.ASN1T61String;
 import org.bouncycastle.asn1.ASN1UTF8String;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a subject or an issuer. Two names are the same only if their bytes are, whereas the JDK ignores case,
@@ -33,7 +35,7 @@ record DistinguishedName(ByteBuffer encoded, String commonName) {
             for (var attribute : ASN1Set.getInstance(part)) {
                 var pair = Der.list(attribute);
                 var text = text(pair.get(1));
-                if (Der.oid(pair.get(0)).equals(COMMON_NAME)) {
+                if (Der.oid(pair.get(0)).equals(COMMON_NAME) && text != null) {
                     commonName = text;
                 }
             }
@@ -41,21 +43,25 @@ record DistinguishedName(ByteBuffer encoded, String commonName) {
         return new DistinguishedName(ByteBuffer.wrap(Der.bytes(name)), commonName);
     }
 
-    private static String text(ASN1Encodable value) throws IOException {
-        var text = value instanceof ASN1String string ? string.getString() : "";
-        if (value instanceof ASN1BMPString) {
-            Der.require(text.chars().noneMatch(DistinguishedName::isNoCharacter), "a name has invalid characters");
-            return text.endsWith("\0") ? text.substring(0, text.length() - 1) : text;
-        }
-        Der.require(
-                value instanceof ASN1UTF8String
-                        || value instanceof ASN1T61String
-                        || (value instanceof ASN1PrintableString
-                                && PRINTABLE.matcher(text).matches())
-                        || (value instanceof ASN1NumericString
-                                && NUMERIC.matcher(text).matches())
-                        || (value instanceof ASN1IA5String && text.chars().allMatch(c -> c < 0x80)),
-                "a name has an unknown type of string, or characters that its type does not allow");
+    /** Returns {@code null} for another type of value. Like Go, it accepts that, but takes no name from it. */
+    private static @Nullable String text(ASN1Encodable value) throws IOException {
+        return switch (value) {
+            case ASN1BMPString string -> {
+                var text = checked(string, all -> all.chars().noneMatch(DistinguishedName::isNoCharacter));
+                yield text.endsWith("\0") ? text.substring(0, text.length() - 1) : text;
+            }
+            case ASN1UTF8String string -> string.getString();
+            case ASN1T61String string -> string.getString();
+            case ASN1PrintableString string -> checked(string, PRINTABLE.asMatchPredicate());
+            case ASN1NumericString string -> checked(string, NUMERIC.asMatchPredicate());
+            case ASN1IA5String string -> checked(string, all -> all.chars().allMatch(c -> c < 0x80));
+            default -> null;
+        };
+    }
+
+    private static String checked(ASN1String string, Predicate<String> valid) throws IOException {
+        var text = string.getString();
+        Der.require(valid.test(text), "a name has characters that its type of string does not allow");
         return text;
     }
 

@@ -32,6 +32,9 @@ final class SameVerdictTest {
      */
     private static final String INVISIBLE = "leaf: data after it | ";
 
+    /** Go 1.27 refuses an IPv4-mapped address, which earlier builds of etcd accept. Such certificates keep working. */
+    private static final String MAPPED = "leaf: only hex:00000000000000000000ffff7f000001 | ";
+
     @TempDir
     private Path directory;
 
@@ -57,10 +60,17 @@ final class SameVerdictTest {
         Files.write(TABLE, lines.values());
     }
 
-    /** Returns the cases with another verdict than in the table. */
-    private static List<String> differences(Map<String, String> verdicts, BiPredicate<String, String> same)
-            throws IOException {
+    /** Returns the cases in which Kvorum has another verdict than it should. */
+    private static List<String> differences(Map<String, String> verdicts) throws IOException {
         var table = table();
+        List.of("client", "peer", "dials address").forEach(column -> table.put(MAPPED + column, Probe.ACCEPTED));
+        table.put(MAPPED + "dials name", "bad_certificate");
+        return differences(table, verdicts, SameVerdictTest::isSame);
+    }
+
+    /** Returns the cases with another verdict than in the table. */
+    private static List<String> differences(
+            Map<String, String> table, Map<String, String> verdicts, BiPredicate<String, String> same) {
         return verdicts.entrySet().stream()
                 .filter(own -> !own.getKey().startsWith(INVISIBLE))
                 .filter(own -> !same.test(table.getOrDefault(own.getKey(), "missing"), own.getValue()))
@@ -87,7 +97,7 @@ final class SameVerdictTest {
             own.ofClients();
             own.ofOwnFiles();
             var verdicts = own.ofPeersAndServers();
-            assertThat(differences(verdicts, SameVerdictTest::isSame)).isEmpty();
+            assertThat(differences(verdicts)).isEmpty();
             assertThat(verdicts).hasSameSizeAs(table());
         }
     }
@@ -101,7 +111,7 @@ final class SameVerdictTest {
                 own.ofPeersAndServers();
             }
             var verdicts = provider == TlsProvider.JDK ? own.ofOwnFiles() : own.ofClients();
-            assertThat(differences(verdicts, SameVerdictTest::isSame)).isEmpty();
+            assertThat(differences(verdicts)).isEmpty();
         }
     }
 
@@ -115,7 +125,7 @@ final class SameVerdictTest {
             if (Boolean.getBoolean("kvorum.rewrite")) {
                 write(verdicts);
             }
-            assertThat(differences(verdicts, String::equals)).isEmpty();
+            assertThat(differences(table(), verdicts, String::equals)).isEmpty();
         }
     }
 }
