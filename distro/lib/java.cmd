@@ -6,10 +6,10 @@ set "_exe=java.exe"
 if defined JAVA_HOME set "_exe=%JAVA_HOME%\bin\java.exe"
 if defined KVORUM_JAVA_HOME set "_exe=%KVORUM_JAVA_HOME%\bin\java.exe"
 set _version=0
-for /f "tokens=3,4 delims=.+- " %%a in ('""%_exe%" -fullversion 2>&1"') do if "%%a"=="version" set _version=%%b
+for /f "tokens=3,4 delims=.+- " %%a in ('call "%_exe%" -fullversion 2^>^&1') do if "%%a"=="version" set _version=%%b
 set _version=%_version:"=%
 if %_version% LSS 25 (
-    echo %1: needs a JDK 25 or newer, but found none in KVORUM_JAVA_HOME, JAVA_HOME or the PATH, in this order 1>&2
+    echo %1: needs a JDK 25 or newer, but "%_exe%" is not one; set JAVA_HOME or KVORUM_JAVA_HOME 1>&2
     exit /b 1
 )
 set _java="%_exe%"

@@ -48,7 +48,7 @@ exec_java() {
     # shellcheck disable=SC2086 # options are words
     set -- $KVORUM_JAVA_OPTS "-Dkvorum.home=$home" "$@"
     [ "$program" != kvorum ] || [ -z "$cache" ] || set -- "$jvm/kvorum-aot.options" "$@"
-    # The JVM verifies the checksums of a cache, and starts without it if it is corrupt.
+    # The JVM verifies the checksums of a cache, and runs no code from a corrupt one.
     [ -z "$cache" ] || set -- "-XX:AOTCache=$cache" -XX:+VerifySharedSpaces "$@"
     # An eighth of the memory is for connection buffers, and 128 MiB more for the WAL and the engine (decision 3).
     if [ "$program" != kvorumctl ] && find_memory; then

@@ -532,6 +532,21 @@ class ScriptTest {
     }
 
     @Test
+    void theSecondStartLeavesOutACacheThatStopsTheJvm(@TempDir Path directory) throws Exception {
+        var jdk = directory.resolve("jdk");
+        fakeJdk(jdk, 25, "case $* in *AOTCache*) exit 1 ;; esac; echo \"$@\"");
+        Files.writeString(Files.createDirectories(jvmCaches("25")).resolve("kvorum.aot"), "corrupt");
+        var variables = Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", directory + "/cache");
+        assertThat(run(variables).status()).isOne();
+
+        var ended = run(variables);
+
+        assertThat(ended.status()).isZero();
+        assertThat(ended.out()).contains("-jar").doesNotContain("AOTCache");
+        assertThat(ended.err()).contains("the JVM cache is corrupt", "/kvorum.aot");
+    }
+
+    @Test
     void aFullHeapIsLogged() throws Exception {
         var large = home.resolve("large.yml");
         try (var file = new RandomAccessFile(large.toFile(), "rw")) {
