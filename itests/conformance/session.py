@@ -127,6 +127,7 @@ class Session:
         self.argv += ["--listen-client-urls", client, "--advertise-client-urls", client]
         self.argv += ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer]
         self.argv += ["--initial-cluster", f"m1={peer}", "--initial-cluster-token", "conformance"]
+        self.argv += ["--cors", "*"]  # the default of etcd, but not of Kvorum
         self.argv += ["--initial-cluster-state", "new", *self.flags]
         self.start()
         return self

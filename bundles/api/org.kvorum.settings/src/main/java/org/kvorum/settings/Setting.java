@@ -346,8 +346,8 @@ public final class Setting<T> {
             Type.ORIGINS,
             SECURITY,
             "cors",
-            List.of("*"),
-            "Allowed origins for cross-origin resource sharing (CORS), as URLs with a port; * for all.");
+            List.of(),
+            "Other origins whose web pages may send requests (CORS), as URLs with a port; * for all.");
     public static final Setting<List<String>> HOST_WHITELIST = list(
             SECURITY,
             "host-whitelist",

@@ -29,11 +29,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.StatusCode;
@@ -73,7 +76,7 @@ final class HttpEdgeTest {
                                 + "\"kvorum\":\"%s\",\"kvorumCommit\":\"%s\"}",
                         KvorumBuild.CURRENT.version(), KvorumBuild.CURRENT.commit());
         assertThat(version.headers().firstValue("content-type")).contains("application/json");
-        assertThat(version.headers().firstValue("access-control-allow-origin")).contains("*");
+        assertThat(version.headers().firstValue("access-control-allow-origin")).isEmpty();
     }
 
     @Test
@@ -111,6 +114,8 @@ final class HttpEdgeTest {
 
     @Test
     void answersPreflightRequestsOfBrowsers() throws Exception {
+        fixture.close();
+        fixture = new EdgeFixture(new FakeMember(), Map.of("cors", "*"));
         var options = send(request("/v3/kv/range")
                 .method("OPTIONS", BodyPublishers.noBody())
                 .build());
@@ -530,6 +535,61 @@ final class HttpEdgeTest {
         assertThat(refused.body())
                 .contains("etcd --host-whitelist \"127.0.0.1\"")
                 .contains("CVE-2018-5702");
+    }
+
+    /** Each kind of request that a page can send, from its own origin and from others. */
+    @ParameterizedTest
+    @CsvSource(nullValues = "-", textBlock = """
+            -,    -,                         127.0.0.1:1,   -,                        -,           true
+            -,    -,                         other.example, -,                        -,           true
+            -,    -,                         127.0.0.1:1,   http://127.0.0.1:1,       same-origin, true
+            -,    -,                         localhost:1,   http://localhost:1,       -,           true
+            -,    -,                         [::1]:1,       http://[::1]:1,           -,           true
+            -,    -,                         127.0.0.1:1,   https://proxy.example,    same-origin, true
+            -,    -,                         localhost:1,   https://other.example,    cross-site,  false
+            -,    -,                         localhost:1,   https://other.example,    -,           false
+            -,    -,                         localhost:1,   http://localhost:2,       same-site,   false
+            -,    -,                         localhost:1,   null,                     -,           false
+            -,    -,                         other.example, http://other.example,     -,           false
+            -,    -,                         1.2.example,   http://1.2.example,       -,           false
+            host-whitelist, own.example,     own.example,   http://own.example,       -,           true
+            host-whitelist, localhost,       localhost:1,   https://other.example,    -,           false
+            cors, *,                         localhost:1,   https://other.example,    cross-site,  true
+            cors, https://app.example:443,   localhost:1,   https://app.example,      cross-site,  true
+            cors, http://app.example:8080,   localhost:1,   http://app.example:8080,  cross-site,  true
+            cors, https://app.example:443,   localhost:1,   http://app.example,       cross-site,  false
+            cors, https://app.example:443,   localhost:1,   https://app.example:8443, cross-site,  false
+            """)
+    void servesAPageOnlyFromItsOwnOrAListedOrigin(
+            @Nullable String flag,
+            String value,
+            String host,
+            @Nullable String origin,
+            @Nullable String site,
+            boolean served)
+            throws Exception {
+        if (flag != null) {
+            fixture.close();
+            fixture = new EdgeFixture(new FakeMember(), Map.of(flag, value));
+        }
+        var headers = " HTTP/1.1\r\nHost: " + host + "\r\n" + (origin == null ? "" : "Origin: " + origin + "\r\n")
+                + (site == null ? "" : "Sec-Fetch-Site: " + site + "\r\n");
+        var requests = Map.of(
+                "POST /v3/kv/range" + headers + "Content-Length: 14\r\n\r\n{\"key\":\"YQ==\"}", 200,
+                "OPTIONS /v3/kv/put" + headers + "\r\n", 200,
+                "GET /version" + headers + "\r\n", 200,
+                "GET /v3/watch" + headers + "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+                                + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n",
+                        101);
+
+        for (var request : requests.entrySet()) {
+            try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
+                say(socket, request.getKey());
+                assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                        .as(request.getKey())
+                        .isEqualTo("HTTP/1.1 " + (served ? request.getValue() : 403));
+            }
+        }
     }
 
     @Test

@@ -223,9 +223,6 @@ public final class FlagSyntax {
     }
 
     private static String origins(String text) {
-        if (text.isEmpty()) {
-            throw new IllegalArgumentException("empty value");
-        }
-        return text.equals("*") ? text : urls(text);
+        return text.isEmpty() || text.equals("*") ? text : urls(text);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.endpoints;
 
+import io.netty.util.NetUtil;
 import java.util.List;
 import java.util.Objects;
 import org.kvorum.http.web.HttpExchange;
@@ -10,7 +11,7 @@ import org.kvorum.text.Json;
 /**
  * Checks the origin and the host of requests. An asterisk, or an empty list of hosts, allows all.
  *
- * @param origins the origins whose pages may read responses
+ * @param origins the other origins whose pages may send requests
  * @param hosts the hosts that requests may name
  */
 record AccessRules(List<String> origins, List<String> hosts) {
@@ -22,14 +23,40 @@ record AccessRules(List<String> origins, List<String> hosts) {
         var origin = Objects.requireNonNullElse(exchange.requestHeader("Origin"), "");
         if (origins.contains("*")) {
             allow(exchange, "*");
-        } else if (origins.contains(origin)) {
+        } else if (names(origin)) {
             allow(exchange, origin);
+        } else if (!origin.isEmpty() && (!isOwn(exchange, origin) || mayBeRebound(exchange))) {
+            // Leaving out the headers would hide only the response, and not even that of a WebSocket.
+            exchange.text(403, "A web page may send requests only if --cors lists its origin, with the port.\n");
+            return true;
         }
         if (exchange.method().equals("OPTIONS")) {
             exchange.empty(200);
             return true;
         }
         return false;
+    }
+
+    /** The flag needs a port, but a browser omits the default one. */
+    private boolean names(String origin) {
+        return origins.contains(origin) || origins.contains(origin + (origin.startsWith("https:") ? ":443" : ":80"));
+    }
+
+    /** Behind a proxy that replaces the host, only the browser knows. A page cannot set that header. */
+    private static boolean isOwn(HttpExchange exchange, String origin) {
+        var site = exchange.requestHeader("Sec-Fetch-Site");
+        return site == null ? origin.endsWith("://" + exchange.host()) : site.equals("same-origin");
+    }
+
+    /** Any site can point its own name at loopback (DNS rebinding), but it has no certificate for the member. */
+    private boolean mayBeRebound(HttpExchange exchange) {
+        var host = HostPort.hostOf(exchange.host());
+        boolean trusted = host.equals("localhost")
+                || host.endsWith(".localhost")
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host)
+                || hosts.contains(host);
+        return !trusted && exchange.isLocal() && exchange.session().isEmpty();
     }
 
     /** Responds to a request that names an unknown host. Returns whether it has responded. */
@@ -63,9 +90,8 @@ record AccessRules(List<String> origins, List<String> hosts) {
         boolean foreign = site == null
                 ? exchange.wantsWebSocket() && !origin.isEmpty() && !origin.endsWith("://" + exchange.host())
                 : site.equals("cross-site") || site.equals("same-site");
-        boolean refused = foreign
-                && !origins.contains(origin)
-                && exchange.certificateName().isPresent();
+        boolean refused =
+                foreign && !names(origin) && exchange.certificateName().isPresent();
         if (refused) {
             exchange.text(
                     403,

@@ -35,7 +35,7 @@ public final class HttpEndpoints {
      * The settings of the endpoints.
      *
      * @param gateway whether the JSON gateway is on
-     * @param cors the origins that may read responses
+     * @param cors the other origins whose pages may send requests
      * @param hostWhitelist the hosts that requests may name
      * @param usersFromCertificates whether the certificates of clients name users
      * @param pages the pages of other bundles

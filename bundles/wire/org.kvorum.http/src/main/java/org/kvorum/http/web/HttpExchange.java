@@ -167,7 +167,7 @@ public final class HttpExchange {
     }
 
     /** Returns whether the client runs on this machine. */
-    boolean isLocal() {
+    public boolean isLocal() {
         return !(connection.remoteAddress() instanceof InetSocketAddress address)
                 || address.getAddress().isLoopbackAddress();
     }

@@ -73,10 +73,14 @@ record ConsolePages(Browser browser) {
 
     /** Requests something like a page of another site. */
     static HttpResponse<String> request(ClusterMember member, String path) throws InterruptedException {
+        return request(member, path, "http://elsewhere.example");
+    }
+
+    static HttpResponse<String> request(ClusterMember member, String path, String origin) throws InterruptedException {
         try {
             return CLIENT.send(
                     HttpRequest.newBuilder(URI.create(member.clientUrl() + path))
-                            .header("Origin", "http://elsewhere.example")
+                            .header("Origin", origin)
                             .build(),
                     HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {

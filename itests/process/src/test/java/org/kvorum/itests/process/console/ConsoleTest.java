@@ -352,7 +352,8 @@ final class ConsoleTest {
         var line = "etcd_debugging_mvcc_watcher_total " + count;
         KvorumCluster.await(
                 line,
-                () -> ConsolePages.request(member, "/metrics")
+                () -> ConsolePages.request(
+                                member, "/metrics", member.clientUrl().toString())
                         .body()
                         .lines()
                         .filter(line::equals)
