@@ -100,7 +100,8 @@
     <aries.rsa.version>1.16.1</aries.rsa.version>
     <felix.scr.version>2.3.0</felix.scr.version>
     <felix.configadmin.version>1.10.0</felix.configadmin.version>
-    <felix.fileinstall.version>3.7.6</felix.fileinstall.version>
+    <!-- With 3.7.6, some .cfg files are not applied, and a singleton starts without its condition (LauncherTest). -->
+    <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <felix.metatype.version>1.2.4</felix.metatype.version>
     <!-- The build machines cannot download the parent POM of 1.2.0. -->
     <gogo.runtime.version>1.1.6</gogo.runtime.version>
