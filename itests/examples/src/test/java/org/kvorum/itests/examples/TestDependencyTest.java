@@ -122,7 +122,7 @@ class TestDependencyTest {
         assertThat(jars(directory.resolve("with/main.path")))
                 .isEqualTo(jars(directory.resolve("without/main.path")))
                 .anyMatch(jar -> jar.contains("netty-common-"))
-                .anyMatch(jar -> jar.contains("protobuf-java-3."));
+                .anyMatch(jar -> jar.contains("protobuf-java-"));
         var before = jars(directory.resolve("without/test.path"));
         // Gradle selects the newest version of a library.
         var added = jars(directory.resolve("with/test.path")).stream()

@@ -116,8 +116,10 @@ class StaticClusterTest {
                 "the console counts on all members",
                 () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body(),
                 body -> body.contains("\"failuresTolerated\":1")
-                        && body.contains("\"role\":\"leader\",\"state\":\"connected\""));
-        assertThat(health).contains("it runs etcd").doesNotContain("Unreachable");
+                        && body.contains("\"role\":\"leader\",\"state\":\"connected\"")
+                        // On a busy machine, one request to the etcd may get no response in time.
+                        && body.contains("it runs etcd"));
+        assertThat(health).doesNotContain("Unreachable");
     }
 
     private static void checkMembersAndVersions(MixedCluster cluster) throws Exception {
