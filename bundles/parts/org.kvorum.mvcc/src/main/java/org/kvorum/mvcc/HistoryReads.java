@@ -95,6 +95,11 @@ final class HistoryReads {
             }
 
             @Override
+            public boolean isHeld() {
+                return hold.isHeld();
+            }
+
+            @Override
             public void close() {
                 hold.release();
             }

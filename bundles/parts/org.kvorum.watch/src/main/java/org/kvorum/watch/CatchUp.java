@@ -27,6 +27,7 @@ final class CatchUp {
 
     private final LoopWatchHub hub;
     private final KvStore store;
+    private final DroppedRevisions dropped;
     private final RecentChanges recent;
     private final RandomGenerator random;
     private final EventMatcher matching;
@@ -34,9 +35,16 @@ final class CatchUp {
     private long sweep;
     private int passEvents = 128;
 
-    CatchUp(LoopWatchHub hub, KvStore store, RecentChanges recent, RandomGenerator random, EventMatcher matching) {
+    CatchUp(
+            LoopWatchHub hub,
+            KvStore store,
+            DroppedRevisions dropped,
+            RecentChanges recent,
+            RandomGenerator random,
+            EventMatcher matching) {
         this.hub = hub;
         this.store = store;
+        this.dropped = dropped;
         this.recent = recent;
         this.random = random;
         this.matching = matching;
@@ -61,7 +69,7 @@ final class CatchUp {
                     // Events after the creation of a watcher are still delivered if they are in memory.
                     boolean kept =
                             watcher.createRevision < watcher.nextRevision && recent.first() <= watcher.nextRevision;
-                    if (watcher.nextRevision < compactRevision && !kept) {
+                    if (watcher.nextRevision < compactRevision && !kept && !hub.holdsEventsOf(watcher)) {
                         stream.compacted(watcher, compactRevision);
                     } else {
                         (watcher.nextRevision >= recent.first() ? near : far).add(watcher);
@@ -90,7 +98,7 @@ final class CatchUp {
         }
         KvStore.History history;
         try {
-            history = store.history(from, processed, passEvents);
+            history = dropped.history(from, processed, passEvents);
             if (history.lastRevision() < from) {
                 serveLarge(far, from, processed);
                 return;

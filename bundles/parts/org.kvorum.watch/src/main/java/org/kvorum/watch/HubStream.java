@@ -343,6 +343,10 @@ final class HubStream implements WatchStream {
         return accepting;
     }
 
+    boolean isSendingLarge() {
+        return !large.isEmpty();
+    }
+
     boolean isClosed() {
         return closed;
     }

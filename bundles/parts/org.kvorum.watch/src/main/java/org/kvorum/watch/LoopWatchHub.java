@@ -4,6 +4,7 @@ package org.kvorum.watch;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -56,6 +57,10 @@ final class LoopWatchHub implements WatchHub {
     private final LoadedMessages loaded = new LoadedMessages();
     private final Set<HubStream> streams = new LinkedHashSet<>();
     private final Set<HubStream> laggards = new LinkedHashSet<>();
+
+    /** The watchers that lag since a large revision reached their stream. A compaction waits until they catch up. */
+    private final Set<Watcher> heldUp = new HashSet<>();
+
     private final List<HubStream> unflushed = new ArrayList<>();
     private final ArrayDeque<ProgressRequest> progressRequests = new ArrayDeque<>();
     private final AtomicInteger streamCount = new AtomicInteger();
@@ -98,7 +103,7 @@ final class LoopWatchHub implements WatchHub {
         this.recent = new RecentChanges(limits, processed);
         this.matching = new EventMatcher(store, limits.roundBytesMax());
         this.feed = new ChangeFeed(limits, processed, dropped, () -> 0 < streamCount.get(), () -> run(this::drain));
-        this.catchUp = new CatchUp(this, store, recent, weights, matching);
+        this.catchUp = new CatchUp(this, store, dropped, recent, weights, matching);
     }
 
     static LoopWatchHub open(
@@ -172,7 +177,7 @@ final class LoopWatchHub implements WatchHub {
         store.removeListener(feed);
         closed = true;
         revisions.close();
-        dropped.releaseUpTo(Long.MAX_VALUE);
+        dropped.release(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** Runs a task on the loop, then flushes the messages it has sent. */
@@ -204,7 +209,7 @@ final class LoopWatchHub implements WatchHub {
         drainAgain = false;
         if (streams.isEmpty()) {
             // the first stream will continue at the revision of that time
-            dropped.releaseUpTo(feed.take().reportedRevision());
+            dropped.release(feed.take().reportedRevision(), Long.MAX_VALUE);
             backlog.clear();
             return;
         }
@@ -223,12 +228,20 @@ final class LoopWatchHub implements WatchHub {
             done = step();
             changes += done;
         } while (done > 0 && changes < SLICE_CHANGES_MAX && sliceBytes < SLICE_BYTES_MAX);
-        dropped.releaseUpTo(processed);
+        releaseDropped();
         answerProgressRequests();
         if (done > 0 && !drainAgain) {
             drainAgain = true;
             run(this::drain);
         }
+    }
+
+    private void releaseDropped() {
+        long needed = Long.MAX_VALUE;
+        for (var watcher : heldUp) {
+            needed = Math.min(needed, watcher.nextRevision);
+        }
+        dropped.release(processed, needed);
     }
 
     /** Processes the next change, or some changes that the feed had dropped; returns their number. */
@@ -289,6 +302,9 @@ final class LoopWatchHub implements WatchHub {
             if (delivery == null) {
                 watcher.selection = null;
                 watcher.stream.delay(watcher, change.revision());
+                if (watcher.stream.isSendingLarge()) {
+                    heldUp.add(watcher);
+                }
             } else {
                 watcher.stream.send(watcher, delivery);
             }
@@ -300,8 +316,10 @@ final class LoopWatchHub implements WatchHub {
     /** Delivers a revision that is too large for memory. */
     private void deliverLarge(long revision) {
         try (var shared = openRevision(revision)) {
-            matching.locate(synced, shared.stored)
-                    .forEach((watcher, span) -> watcher.stream.sendLarge(watcher, shared, span));
+            matching.locate(synced, shared.stored).forEach((watcher, span) -> {
+                watcher.stream.sendLarge(watcher, shared, span);
+                heldUp.add(watcher);
+            });
         }
         processed = revision;
         recent.clear(revision);
@@ -309,6 +327,11 @@ final class LoopWatchHub implements WatchHub {
 
     OpenRevisions.Shared openRevision(long revision) {
         return revisions.open(revision);
+    }
+
+    /** Returns whether the next events of a lagging watcher can be read although they are compacted. */
+    boolean holdsEventsOf(Watcher watcher) {
+        return heldUp.contains(watcher) && dropped.includes(watcher.nextRevision);
     }
 
     LoadedMessages loaded() {
@@ -363,6 +386,9 @@ final class LoopWatchHub implements WatchHub {
                     laggards.remove(watcher.stream);
                 }
                 slowCount.decrementAndGet();
+                if (heldUp.remove(watcher) && heldUp.isEmpty()) {
+                    releaseDropped();
+                }
             }
             case ENDED -> {}
         }

@@ -180,6 +180,11 @@ final class FakeStore implements KvStore {
             }
 
             @Override
+            public boolean isHeld() {
+                return false;
+            }
+
+            @Override
             public void close() {}
         };
     }

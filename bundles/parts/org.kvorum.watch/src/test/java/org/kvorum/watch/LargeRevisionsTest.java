@@ -97,6 +97,36 @@ final class LargeRevisionsTest {
         }
     }
 
+    /** The client reads nothing of the first large revision until the others are written and compacted. */
+    @Test
+    void aWatcherThatReceivesALargeRevisionSurvivesTheCompactionOfLaterOnes() {
+        for (int seed = 0; seed < 20; seed++) {
+            var random = new Random(seed);
+            var world = new World(seed * SIZES.length);
+            world.put(0, 6000, 0);
+            var client = world.new Client(Integer.MAX_VALUE);
+            client.watch(new KeyRange(world.key(0), world.key(7000)), 3, false, random.nextBoolean());
+            client.watch(new KeyRange(world.key(2000), world.key(7000)), 3, false, false);
+            client.finish();
+            for (int round = 0; round <= 1 + seed % 2; round++) {
+                world.delete(2000 * round, 2000 * (round + 1));
+                for (int i = random.nextInt(3); i >= 0; i--) {
+                    world.put(6500 + i, 6501 + i, 10);
+                }
+                world.loop.runAll();
+            }
+
+            var compaction = (CompactResult.Accepted) world.store.compact(world.store.revision());
+            world.store.publish();
+            client.finish();
+
+            assertThat(client.watches).as("seed %d", seed).noneMatch(watch -> watch.canceled);
+            client.check();
+            world.loop.pass(Duration.ofSeconds(1));
+            assertThat(compaction.removed()).as("seed %d", seed).isCompleted();
+        }
+    }
+
     @Test
     void aCompactionWaitsForAMessage() {
         var world = new World(0);

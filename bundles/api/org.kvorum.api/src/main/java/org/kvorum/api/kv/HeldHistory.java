@@ -17,6 +17,9 @@ public interface HeldHistory extends AutoCloseable {
     /** See {@link KvStore#openRevision}. The result stays open when this object is closed. */
     StoredRevision openRevision(long revision);
 
+    /** Returns whether the changes are held: they are not closed, and no compaction has given up waiting. */
+    boolean isHeld();
+
     /** Allows compactions to delete the changes. Idempotent. */
     @Override
     void close();
