@@ -2,6 +2,7 @@
 package org.kvorum.local;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.Delete;
@@ -9,13 +10,17 @@ import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.KvClient;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.AppliedWrites;
+import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.spi.RequestConverter;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
@@ -56,18 +61,14 @@ public final class LocalKeyValue implements KvClient {
     public CompletableFuture<PutResult> put(Put put) {
         var request = RequestConverter.put(put);
         var refusal = RequestChecks.put(request);
-        return refusal != null
-                ? ClientExceptions.refused(refusal)
-                : write(request).thenApply(Results::put);
+        return refusal != null ? ClientExceptions.refused(refusal) : write(request, Results::put);
     }
 
     @Override
     public CompletableFuture<DeleteResult> delete(Delete delete) {
         var request = RequestConverter.delete(delete);
         var refusal = RequestChecks.deleteRange(request);
-        return refusal != null
-                ? ClientExceptions.refused(refusal)
-                : write(request).thenApply(Results::delete);
+        return refusal != null ? ClientExceptions.refused(refusal) : write(request, Results::delete);
     }
 
     @Override
@@ -77,10 +78,10 @@ public final class LocalKeyValue implements KvClient {
         if (refusal != null) {
             return ClientExceptions.refused(refusal);
         }
-        return ClientExceptions.convert(member.keys()
-                .txn(request, caller.get())
-                .thenApply(this::limited)
-                .thenApply(Results::txn));
+        return ClientExceptions.convert(member.keys().txn(request, caller.get()))
+                .thenApply(result -> request.isReadOnly() || result instanceof WriteResult.Refused
+                        ? Results.txn(limited(result))
+                        : applied(result, Results::txn));
     }
 
     @Override
@@ -93,8 +94,18 @@ public final class LocalKeyValue implements KvClient {
         });
     }
 
-    private CompletableFuture<WriteResult> write(Command command) {
-        return propose(command).thenApply(Results::written).thenApply(this::limited);
+    private <T> CompletableFuture<T> write(Command command, Function<WriteResult, T> converter) {
+        return propose(command).thenApply(result -> applied(Results.written(result), converter));
+    }
+
+    /** Loads the result of a write, which can fail although the write has succeeded. */
+    private <T> T applied(WriteResult result, Function<WriteResult, T> converter) {
+        try {
+            return converter.apply(limited(result));
+        } catch (RuntimeException e) {
+            var cause = e instanceof KvorumException ? Errors.status(e) : RpcException.of(e);
+            throw Errors.of(AppliedWrites.responseFailed(cause));
+        }
     }
 
     private <T> T limited(T result) {

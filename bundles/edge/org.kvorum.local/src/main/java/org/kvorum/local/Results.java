@@ -42,7 +42,7 @@ final class Results {
             throw new KvorumException(
                     StatusCode.RESOURCE_EXHAUSTED,
                     "the result needs " + bytes + " bytes, but the member's heap allows " + bytesMax
-                            + "; writes of the request, if any, were applied: read fewer keys at a time");
+                            + ": read fewer keys at a time");
         }
         return result;
     }

@@ -228,7 +228,7 @@ final class MvccStore implements KvStore {
         if ((request.ignoreValue() || request.ignoreLease()) && writer.root().findLive(request.key()) == null) {
             return new WriteResult.Refused(ErrorCode.KEY_NOT_FOUND);
         }
-        var result = writer.put(request);
+        var result = writer.put(request, replaced -> List.of(records.read(replaced)));
         writer.close();
         return result;
     }

@@ -3,6 +3,7 @@ package org.kvorum.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.kv.WriteResult;
@@ -108,14 +109,17 @@ final class RevisionWriter {
         unannouncedBytes += event.heapBytes();
     }
 
-    WriteResult.Put put(PutRequest request) {
+    /** Writes a key; {@code previous} makes the pairs of the result from the replaced state, if they are requested. */
+    WriteResult.Put put(PutRequest request, Function<KeyState, List<Bytes>> previous) {
         var prior = tree.root().find(request.key());
-        boolean wanted = request.prevKv() || request.ignoreValue() || request.ignoreLease();
-        if (wanted) {
+        boolean copies = request.ignoreValue() || request.ignoreLease();
+        if (copies || request.prevKv()) {
             ranged();
         }
         var last = prior == null ? null : prior.last();
-        var before = wanted && last != null && last.isLive() ? records.read(last) : null;
+        var replaced = last != null && last.isLive() ? last : null;
+        var before = copies && replaced != null ? records.read(replaced) : null;
+        var prevKvs = request.prevKv() && replaced != null ? previous.apply(replaced) : List.<Bytes>of();
         // An earlier operation of the transaction may have deleted the key whose value is to be kept. etcd crashes in
         // this case; use an empty value.
         var value = request.ignoreValue() ? before == null ? Bytes.EMPTY : RecordCodec.value(before) : request.value();
@@ -133,9 +137,9 @@ final class RevisionWriter {
         records.writePut(state, encoded.keyValue());
         var key = state.keyBytes();
         attach(key, lease);
-        unannouncedBytes += before == null ? 0 : before.length();
+        unannouncedBytes += Math.max(before == null ? 0 : before.length(), Records.heapBytes(prevKvs));
         add(new KvEvent(false, key, main, state.create() == main, encoded.event()));
-        return new WriteResult.Put(main, request.prevKv() ? before : null);
+        return new WriteResult.Put(main, prevKvs);
     }
 
     WriteResult.Deleted delete(KeyRange range, boolean prevKv, boolean lazy) {

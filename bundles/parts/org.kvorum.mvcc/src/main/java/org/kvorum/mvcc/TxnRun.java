@@ -279,15 +279,8 @@ final class TxnRun {
         }
         return switch (op) {
             case RequestOp.Put put -> {
-                var result = writer.put(put.request());
-                var previous = result.prevKv();
-                if (previous == null) {
-                    yield result;
-                }
-                if (dropsPairs()) {
-                    yield new WriteResult.Put(result.revision(), null);
-                }
-                responseBytesLeft -= previous.length();
+                var result = writer.put(put.request(), this::previous);
+                count(result.prevKvs());
                 yield result;
             }
             case RequestOp.DeleteRange delete -> {
@@ -299,6 +292,10 @@ final class TxnRun {
             case RequestOp.Range _, RequestOp.Txn _, RequestOp.Unset _ ->
                 throw new IllegalArgumentException("an operation with no variant passed the checks of the edge");
         };
+    }
+
+    private List<Bytes> previous(KeyState replaced) {
+        return wantReads && !dropsPairs() ? records.pairs(List.of(replaced), before.revision(), isLazy()) : List.of();
     }
 
     private long revisionSoFar() {

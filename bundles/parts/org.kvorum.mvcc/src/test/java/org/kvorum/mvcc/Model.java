@@ -119,7 +119,7 @@ final class Model {
             return new WriteResult.Refused(ErrorCode.KEY_NOT_FOUND);
         }
         var next = begin();
-        var result = put(next, put);
+        var result = put(next, put, true);
         end(next);
         return result;
     }
@@ -182,7 +182,7 @@ final class Model {
         return revision() + (sub > 0 ? 1 : 0);
     }
 
-    private WriteResult.Put put(Map<Bytes, KeyValue> state, PutRequest put) {
+    private WriteResult.Put put(Map<Bytes, KeyValue> state, PutRequest put, boolean wantReads) {
         long main = revision() + 1;
         var old = state.get(put.key());
         state.put(
@@ -196,7 +196,7 @@ final class Model {
                         put.ignoreLease() ? old == null ? 0 : old.lease() : put.lease()));
         changes.add(new RevisionKey(main, sub++, false));
         changedKeys.add(put.key());
-        return new WriteResult.Put(main, put.prevKv() && old != null ? old.encode() : null);
+        return new WriteResult.Put(main, wantReads && put.prevKv() && old != null ? List.of(old.encode()) : List.of());
     }
 
     private WriteResult.Deleted delete(Map<Bytes, KeyValue> state, DeleteRangeRequest delete, boolean wantPairs) {
@@ -282,7 +282,7 @@ final class Model {
         var results = new ArrayList<TxnOpResult>();
         for (var op : succeeded ? txn.success() : txn.failure()) {
             if (op instanceof RequestOp.Put put) {
-                results.add(put(state, put.request()));
+                results.add(put(state, put.request(), wantReads));
             } else if (op instanceof RequestOp.DeleteRange delete) {
                 results.add(delete(
                         state, delete.request(), wantReads && delete.request().prevKv()));

@@ -190,7 +190,7 @@ final class TxnTest {
     void readsAreSkippedIfTheResponseIsNotNeeded() {
         var txn = txnOf(List.of(), List.of(op(rangeOf("a", "")), op(putOf("a", "1"))), List.of());
         var result = (WriteResult.Txn) bench.store.txn(txn, false);
-        assertThat(result.responses()).containsExactly(new WriteResult.Put(2, null));
+        assertThat(result.responses()).containsExactly(new WriteResult.Put(2, List.of()));
     }
 
     @Test

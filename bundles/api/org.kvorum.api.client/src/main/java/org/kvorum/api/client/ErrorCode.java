@@ -62,8 +62,9 @@ public enum ErrorCode {
     INVALID_DOWNGRADE_TARGET_VERSION(StatusCode.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version"),
     DOWNGRADE_IN_PROGRESS(StatusCode.FAILED_PRECONDITION, "etcdserver: cluster has a downgrade job in progress"),
     NO_INFLIGHT_DOWNGRADE(StatusCode.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
+    /** etcd has no such error. Its status is not that of a refusal, because the transaction may have had an effect. */
     TXN_RESPONSE_TOO_LARGE(
-            StatusCode.RESOURCE_EXHAUSTED,
+            StatusCode.UNKNOWN,
             "etcdserver: the transaction's response needs too much memory; its writes, if any, were"
                     + " applied: read less in one transaction"),
     UNKNOWN_METHOD(StatusCode.UNKNOWN, "etcdserver: unknown method"),

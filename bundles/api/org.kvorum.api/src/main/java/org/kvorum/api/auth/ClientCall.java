@@ -21,6 +21,7 @@ public final class ClientCall {
     private volatile boolean ended;
     private volatile boolean canceled;
     private volatile boolean cleaningUp;
+    private volatile boolean applied;
     private volatile @Nullable Bytes trace;
     private @Nullable Executor loop;
 
@@ -159,6 +160,16 @@ public final class ClientCall {
     /** Returns whether {@link #beginCleanup} was called. */
     public boolean isCleaningUp() {
         return cleaningUp;
+    }
+
+    /** Records that the write of this call was applied, so that no error may read as a refusal any more. */
+    public void markApplied() {
+        applied = true;
+    }
+
+    /** Returns whether {@link #markApplied} was called. */
+    public boolean isApplied() {
+        return applied;
     }
 
     /** Returns whether {@link #cancel} was called. */

@@ -13,10 +13,7 @@ public final class PairBytes {
         return switch (result) {
             case RangeResult.Rows rows -> of(rows.kvs());
             case WriteResult.Deleted deleted -> of(deleted.prevKvs());
-            case WriteResult.Put put -> {
-                var previous = put.prevKv();
-                yield previous == null ? 0 : previous.length();
-            }
+            case WriteResult.Put put -> of(put.prevKvs());
             case WriteResult.Txn txn -> {
                 long bytes = 0;
                 // no stream, because transactions may be nested deep

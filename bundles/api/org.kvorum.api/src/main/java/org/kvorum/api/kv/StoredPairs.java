@@ -27,6 +27,9 @@ public interface StoredPairs extends List<Bytes> {
         if (result instanceof WriteResult.Deleted deleted && deleted.prevKvs() instanceof StoredPairs pairs) {
             return List.of(pairs);
         }
+        if (result instanceof WriteResult.Put put && put.prevKvs() instanceof StoredPairs pairs) {
+            return List.of(pairs);
+        }
         var found = new ArrayList<StoredPairs>(0);
         if (result instanceof WriteResult.Txn txn) {
             txn.responses().forEach(response -> found.addAll(in(response)));

@@ -14,9 +14,14 @@ public sealed interface WriteResult {
      * The result of a put.
      *
      * @param revision the revision that it created
-     * @param prevKv the previous encoded pair, if requested and existing
+     * @param prevKvs the previous encoded pair, if requested and existing; in a transaction, it may stay in the store
      */
-    record Put(long revision, @Nullable Bytes prevKv) implements WriteResult, TxnOpResult {}
+    record Put(long revision, List<Bytes> prevKvs) implements WriteResult, TxnOpResult {
+        /** Reads the previous pair, once; {@code null} if there is none. */
+        public @Nullable Bytes prevKv() {
+            return prevKvs.isEmpty() ? null : prevKvs.iterator().next();
+        }
+    }
 
     /**
      * The result of a delete.

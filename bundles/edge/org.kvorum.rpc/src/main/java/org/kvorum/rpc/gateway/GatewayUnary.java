@@ -180,7 +180,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
     public void fail(RpcException error) {
         logDefect(error);
         release();
-        respond(error, () -> {});
+        respond(outcomeOf(error), () -> {});
     }
 
     /** If this is the call's first outcome, runs the action, which cannot change it, and then sends the error. */

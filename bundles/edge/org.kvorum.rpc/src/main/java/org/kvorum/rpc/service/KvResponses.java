@@ -107,10 +107,7 @@ final class KvResponses {
             case WriteResult.Put put ->
                 out.message(2, body -> {
                     nestedHeader(body, put.revision());
-                    var prevKv = put.prevKv();
-                    if (prevKv != null) {
-                        body.bytesPresent(2, prevKv);
-                    }
+                    pairs(body, 2, put.prevKvs());
                 });
             case WriteResult.Deleted deleted ->
                 out.message(3, body -> {

@@ -3,6 +3,8 @@ package org.kvorum.rpc.service;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
@@ -14,6 +16,7 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
@@ -82,10 +85,11 @@ public final class KvService extends MemberRpcService {
     private void deleteRange(RpcContext context, Bytes message, UnaryReply reply) {
         var request = DeleteRangeRequest.decode(message);
         if (!UnaryReplies.refused(RequestChecks.deleteRange(request), reply)) {
+            var caller = context.caller();
             UnaryReplies.respond(
-                    member.propose(request, context.caller()),
+                    member.propose(request, caller),
                     reply,
-                    result -> longResponses.of(((ApplyResult.Kv) result).result()),
+                    result -> applied(((ApplyResult.Kv) result).result(), caller),
                     this::written);
         }
     }
@@ -93,10 +97,11 @@ public final class KvService extends MemberRpcService {
     private void txn(RpcContext context, Bytes message, UnaryReply reply) {
         var request = TxnRequest.decode(message);
         if (!UnaryReplies.refused(checks.txn(request), reply)) {
+            var caller = context.caller();
             UnaryReplies.respond(
-                    keys.txn(request, context.caller()),
+                    keys.txn(request, caller),
                     reply,
-                    longResponses::of,
+                    request.isReadOnly() ? longResponses::of : result -> applied(result, caller),
                     this::written,
                     request.isReadOnly() ? UnaryReplies.repetition(this::txn, context, message, reply) : null);
         }
@@ -111,6 +116,16 @@ public final class KvService extends MemberRpcService {
                     : CompletableFuture.completedFuture(accepted);
         });
         UnaryReplies.respond(compacted, reply, accepted -> headers.only(accepted.revision()));
+    }
+
+    /** Returns the response to a write if it is a long one, which can fail although the write has succeeded. */
+    private @Nullable LargeMessage applied(WriteResult result, Caller caller) {
+        var response = longResponses.of(result);
+        var call = caller.call();
+        if (response != null && call != null) {
+            call.markApplied();
+        }
+        return response;
     }
 
     private Bytes written(ApplyResult result) {

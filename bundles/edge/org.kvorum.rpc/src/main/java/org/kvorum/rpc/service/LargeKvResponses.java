@@ -51,7 +51,7 @@ final class LargeKvResponses {
             case RangeResult.Rows rows -> rows.kvs() instanceof StoredPairs;
             case WriteResult.Deleted deleted -> deleted.prevKvs() instanceof StoredPairs;
             case WriteResult.Txn txn -> txn.responses().stream().anyMatch(LargeKvResponses::isStored);
-            case WriteResult.Put _ -> false;
+            case WriteResult.Put put -> put.prevKvs() instanceof StoredPairs;
         };
     }
 
@@ -89,7 +89,7 @@ final class LargeKvResponses {
             case RangeResult.Rows rows -> out.message(1, rows(header(rows.revision()), rows));
             case WriteResult.Deleted deleted -> out.message(3, deleted(header(deleted.revision()), deleted));
             case WriteResult.Txn txn -> out.message(4, txn(header(0), txn));
-            case WriteResult.Put _ -> out.fields(KvResponses.operation(result));
+            case WriteResult.Put put -> out.message(2, header(put.revision()).pairs(2, put.prevKvs()));
         };
     }
 

@@ -534,7 +534,7 @@ public final class FakeMember
                 put.lease());
         keys.put(put.key(), stored);
         hub.changed(revision, KvEvent.put(put.key(), revision, old == null, stored.encode()));
-        return new WriteResult.Put(revision, put.prevKv() && old != null ? old.encode() : null);
+        return new WriteResult.Put(revision, put.prevKv() && old != null ? List.of(old.encode()) : List.of());
     }
 
     private WriteResult.Deleted delete(DeleteRangeRequest delete) {

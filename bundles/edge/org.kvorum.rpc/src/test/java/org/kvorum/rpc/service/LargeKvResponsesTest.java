@@ -64,9 +64,11 @@ final class LargeKvResponsesTest {
                 var later = new FakePairs(pairs, () -> {});
                 results.add(
                         random.nextInt(results.size() + 1),
-                        random.nextBoolean()
-                                ? new RangeResult.Rows(7, later, false, 1)
-                                : new WriteResult.Deleted(7, 1, later));
+                        switch (random.nextInt(3)) {
+                            case 0 -> new RangeResult.Rows(7, later, false, 1);
+                            case 1 -> new WriteResult.Deleted(7, 1, later);
+                            default -> new WriteResult.Put(7, later);
+                        });
             }
             var txn = new WriteResult.Txn(7, random.nextBoolean(), results);
             if (random.nextBoolean()) {
@@ -89,7 +91,7 @@ final class LargeKvResponsesTest {
                     switch (random.nextInt(nests ? 4 : 3)) {
                         case 0 -> new RangeResult.Rows(7, pairs, false, pairs.size());
                         case 1 -> new WriteResult.Deleted(7, pairs.size(), pairs);
-                        case 2 -> new WriteResult.Put(7, pairs.isEmpty() ? null : pair);
+                        case 2 -> new WriteResult.Put(7, pairs.isEmpty() ? pairs : List.of(pair));
                         default -> txn(random.nextInt(20), false);
                     });
         }

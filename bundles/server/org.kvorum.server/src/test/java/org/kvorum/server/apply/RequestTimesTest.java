@@ -53,7 +53,7 @@ final class RequestTimesTest {
     @Test
     void logsTheKeyButNotTheValueOfASlowWrite() {
         var put = new PutRequest(Bytes.utf8("k"), Bytes.utf8("secret"), 0, true, false, false);
-        var result = new ApplyResult.Kv(new WriteResult.Put(2, Bytes.utf8("12345")), 2);
+        var result = new ApplyResult.Kv(new WriteResult.Put(2, List.of(Bytes.utf8("12345"))), 2);
 
         times.check("", put, result, Duration.ofMillis(100).toNanos());
         assertThat(log.lines()).isEmpty();

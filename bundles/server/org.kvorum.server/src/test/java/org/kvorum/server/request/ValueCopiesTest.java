@@ -59,7 +59,7 @@ final class ValueCopiesTest {
                             assertThat(store.revision()).isEqualTo(revision);
                         } else {
                             long next = revision + 1;
-                            var put = new WriteResult.Put(next, null);
+                            var put = new WriteResult.Put(next, List.of());
                             var result = new WriteResult.Txn(
                                     next, succeeds, List.of(put, new WriteResult.Txn(next, true, List.of(put))));
                             assertThat(response.join()).isEqualTo(new ApplyResult.Kv(result, next));

@@ -3,9 +3,13 @@ package org.kvorum.proxy.grpc;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.Errors;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.KeyAccess;
@@ -72,13 +76,26 @@ final class KvProxy implements UpstreamCalls {
             ApiMethod method, ClientMetadata identity, Bytes request, Function<Bytes, Command> decoder) {
         // Also the keys that it reads: if a comparison fails, the client may have an old response, and must not get it
         // again.
-        var written = Protobuf.touches(decoder, request).stream()
+        var touches = Protobuf.touches(decoder, request);
+        var written = touches.stream()
                 .filter(touch -> touch.lease() == 0)
                 .map(KeyAccess::keys)
                 .toList();
         // also after a failure: the write may have happened nevertheless
         var call = cluster.call(method, identity, request);
-        return UpstreamCalls.linked(call, call.whenComplete((response, failure) -> written.forEach(cache::remove)));
+        var done = call.whenComplete((response, failure) -> written.forEach(cache::remove));
+        boolean readsAndChanges = touches.stream().anyMatch(KeyAccess::changes)
+                && touches.stream().anyMatch(touch -> touch.operation() != null && !touch.changes());
+        return UpstreamCalls.linked(call, readsAndChanges ? done.exceptionally(KvProxy::failWrite) : done);
+    }
+
+    /** A response that is too large for the proxy has the status of a refusal, although its write was applied. */
+    private static Bytes failWrite(Throwable failure) {
+        var error = Errors.of(failure);
+        if (error.code() == ErrorCode.OTHER && error.status() == StatusCode.RESOURCE_EXHAUSTED) {
+            throw new KvorumException(StatusCode.UNKNOWN, "the write may have been applied: " + error.getMessage());
+        }
+        throw error;
     }
 
     /** Forwards a call that may change permissions, and forgets all responses. */

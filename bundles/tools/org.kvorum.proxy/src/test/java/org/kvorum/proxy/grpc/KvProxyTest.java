@@ -6,12 +6,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.Errors;
+import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 class KvProxyTest {
+    @Test
+    void aResponseThatIsTooLargeDoesNotRefuseItsWrite() {
+        var tooLarge = new KvorumException(StatusCode.RESOURCE_EXHAUSTED, "grpc: received message larger than max");
+        var proxy = new KvProxy(
+                (method, identity, request) -> CompletableFuture.failedFuture(tooLarge), () -> 0, Metrics.none());
+        var delete = new DeleteRangeRequest(Bytes.utf8("a"), Bytes.utf8("z"), true);
+
+        var error = proxy.call(ApiMethod.DELETE_RANGE, ClientMetadata.PROXY, delete.encode())
+                .handle((response, failure) -> Errors.status(failure))
+                .join();
+
+        assertThat(error.code()).isEqualTo(StatusCode.UNKNOWN);
+        assertThat(error.text()).contains("may have been applied", "larger than max");
+    }
+
     @Test
     void keepsAnAnswerBeforeTheClientGetsIt() {
         var calls = new AtomicInteger();

@@ -12,6 +12,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.rpc.AppliedWrites;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
@@ -272,6 +273,11 @@ public abstract class CallContext implements RpcContext {
         }
         actions.forEach(Runnable::run);
         return true;
+    }
+
+    /** Returns the error with which a failure ends this call. */
+    protected final RpcException outcomeOf(RpcException failure) {
+        return counted.isApplied() ? AppliedWrites.responseFailed(failure) : failure;
     }
 
     /** Logs the cause of an error for the client if it is a bug of the server. */

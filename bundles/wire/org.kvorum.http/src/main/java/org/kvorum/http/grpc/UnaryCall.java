@@ -193,7 +193,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
             call.end(StatusCode.OK, "");
             mounted.metrics().sent(length);
         } catch (IOException | RuntimeException e) {
-            error = RpcException.of(e);
+            error = outcomeOf(RpcException.of(e));
             logDefect(error);
             call.end(error.code(), error.text());
         }
@@ -201,7 +201,8 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     }
 
     @Override
-    public void fail(RpcException error) {
+    public void fail(RpcException failure) {
+        var error = outcomeOf(failure);
         logDefect(error);
         counted.end();
         call.end(error.code(), error.text());
