@@ -15,7 +15,6 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.command.Command;
 import org.kvorum.command.DowngradeInfoSet;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.concurrent.Futures;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,21 +67,12 @@ public record Downgrades(
         });
     }
 
-    /** Ends the current downgrade. Like etcd, it only logs a failure, for example if there is no downgrade. */
-    private CompletableFuture<Void> cancel() {
+    /** Ends the current downgrade. As in etcd, it is no error if there is none. */
+    private CompletableFuture<?> cancel() {
         return catchUp.get()
                 .thenCompose(done -> membership.downgradeTarget().isEmpty()
-                        ? CompletableFuture.<ApplyResult>failedFuture(
-                                new RequestException(ErrorCode.NO_INFLIGHT_DOWNGRADE))
-                        : propose.apply(new DowngradeInfoSet(false, "")))
-                .handle((done, failure) -> {
-                    if (failure != null) {
-                        LOG.atError()
-                                .addKeyValue("error", Futures.unwrap(failure))
-                                .log("failed to cancel downgrade");
-                    }
-                    return null;
-                });
+                        ? CompletableFuture.completedFuture(null)
+                        : propose.apply(new DowngradeInfoSet(false, "")));
     }
 
     private Optional<ReleaseVersion> current() {

@@ -223,6 +223,9 @@ public final class Promotion {
         private final long deadlineNanos = ticker.nanos() + requestTimeout.toNanos();
         private final CompletableFuture<MemberChange> response = new CompletableFuture<>();
 
+        /** Whether an attempt may have promoted the learner. A refusal of a later one then proves nothing. */
+        private volatile boolean uncertain;
+
         Request(long id, String token) {
             this.id = id;
             this.token = token;
@@ -233,7 +236,7 @@ public final class Promotion {
                 if (failure == null) {
                     respond(change);
                 } else if (errorOf(failure) != ErrorCode.NOT_LEADER) {
-                    response.completeExceptionally(failure);
+                    response.completeExceptionally(uncertain ? new RequestException(ErrorCode.TIMEOUT) : failure);
                 } else if (view.leader.getAsLong() == view.memberId) {
                     // This member is still the leader, but was removed from the cluster: wait for the next leader.
                     again(ErrorCode.TIMEOUT);
@@ -268,9 +271,14 @@ public final class Promotion {
                     boolean behind = refusal.reason().contains("in sync with leader");
                     fail(behind ? ErrorCode.LEARNER_NOT_READY : ErrorCode.MEMBER_NOT_LEARNER);
                 }
-                case PromoteReply.Failed _ -> again(ErrorCode.TIMEOUT);
-                case null -> again(ErrorCode.TIMEOUT);
+                case PromoteReply.Failed _ -> againAfterUnknownOutcome();
+                case null -> againAfterUnknownOutcome();
             }
+        }
+
+        private void againAfterUnknownOutcome() {
+            uncertain = true;
+            again(ErrorCode.TIMEOUT);
         }
 
         /**
@@ -306,7 +314,7 @@ public final class Promotion {
         }
 
         private void fail(ErrorCode error) {
-            response.completeExceptionally(new RequestException(error));
+            response.completeExceptionally(new RequestException(uncertain ? ErrorCode.TIMEOUT : error));
         }
     }
 }

@@ -8,9 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.member.DowngradeAction;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
@@ -40,6 +44,16 @@ final class DowngradesTest {
         @Override
         public void close() {}
     };
+
+    @Test
+    void aCancellationThatTimesOutIsNoSuccess() {
+        var downgrades = new Downgrades(
+                Stub.of(Membership.class, Map.of("downgradeTarget", "3.6.0", "clusterVersion", "3.6.0")),
+                () -> CompletableFuture.completedFuture(null),
+                command -> RequestException.failed(ErrorCode.TIMEOUT));
+
+        assertThat(downgrades.run(DowngradeAction.CANCEL, "").exceptionNow()).hasMessage(ErrorCode.TIMEOUT.text());
+    }
 
     @ParameterizedTest
     @CsvSource({"PT5S, 1", "PT0S, 0", "PT-1S, 0"})

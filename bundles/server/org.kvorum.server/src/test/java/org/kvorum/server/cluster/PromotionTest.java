@@ -3,6 +3,7 @@ package org.kvorum.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -13,15 +14,18 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.ConfState;
@@ -89,8 +93,29 @@ final class PromotionTest {
                         refused -> assertThat(refused.error()).isEqualTo(ErrorCode.TIMEOUT));
     }
 
+    /** The first attempt has promoted the learner, but its response is lost. */
+    @Test
+    void aRefusalAfterALostResponseIsAnUnknownOutcome() {
+        var replies = new ArrayDeque<CompletableFuture<PromoteReply>>(List.of(
+                CompletableFuture.failedFuture(new IOException("connection reset")),
+                CompletableFuture.completedFuture(new PromoteReply.NotReady("can only promote a learner member"))));
+        var leader = new MemberInfo(2, "b", List.of("http://b:2380"), List.of(), false);
+        var promotion =
+                promotion(Optional.of(leader), () -> Stub.of(PeerClient.class, Map.of("promote", replies.remove())));
+        scheduled.clear();
+
+        var response = promotion.promote(7, "");
+        scheduled.remove().run();
+
+        assertThat(response.exceptionNow()).hasMessage(ErrorCode.TIMEOUT.text());
+    }
+
     private Promotion promotion() {
-        var membership = Stub.of(Membership.class, Map.of("members", List.of(), "member", Optional.empty()));
+        return promotion(Optional.empty(), () -> Stub.of(PeerClient.class, Map.of()));
+    }
+
+    private Promotion promotion(Optional<MemberInfo> otherLeader, Supplier<PeerClient> client) {
+        var membership = Stub.of(Membership.class, Map.of("members", List.of(), "member", otherLeader));
         var proposals =
                 new Proposals<ApplyResult>(() -> now, loop, TIMEOUT, begun -> ErrorCode.TIMEOUT, Metrics.none());
         var reconfiguration = new Reconfiguration(
@@ -104,10 +129,11 @@ final class PromotionTest {
                 () -> Instant.EPOCH,
                 FailPoints.NONE);
         return new Promotion(
-                new Promotion.RaftView(ID, () -> ID, this::status, () -> 0, () -> 0),
+                new Promotion.RaftView(
+                        ID, () -> otherLeader.map(MemberInfo::id).orElse(ID), this::status, () -> 0, () -> 0),
                 reconfiguration,
                 membership,
-                () -> Stub.of(PeerClient.class, Map.of()),
+                client,
                 loop,
                 () -> now,
                 TIMEOUT,
