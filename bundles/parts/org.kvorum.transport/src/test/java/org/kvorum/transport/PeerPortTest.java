@@ -88,6 +88,19 @@ final class PeerPortTest {
     }
 
     @Test
+    void aWebPageNeitherSendsNorReceivesMessages() throws IOException, InterruptedException {
+        node.transport.addPeer(0xb, List.of("http://127.0.0.1:1"));
+        var refusal = "the peer port serves no web pages\n";
+
+        assertAnswer(wire().with("Origin", "http://example.org:2380").post("/raft", BODY), 403, refusal);
+        assertThat(wire().with("Accept-Language", "en").status("/raft/stream/message/b"))
+                .isEqualTo(403);
+
+        assertThat(node.messages).isEmpty();
+        assertThat(wire().with("Accept-Language", "en").status("/version")).isEqualTo(200);
+    }
+
+    @Test
     void laterVersionIsAccepted() throws IOException, InterruptedException {
         assertThat(wire().with("X-Server-Version", "3.9.0-alpha")
                         .with("X-Min-Cluster-Version", "3.7.0")

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
@@ -40,6 +41,8 @@ public final class PeerPort implements AutoCloseable {
 
     /** Peers send a few short headers. Each connection may keep this much in memory. */
     private static final int HEADER_BYTES_MAX = 16 << 10;
+
+    private static final Set<String> FOR_OPERATORS = Set.of("/members", "/version");
 
     private final PeerLoop loop;
     private final Environment environment;
@@ -121,6 +124,21 @@ public final class PeerPort implements AutoCloseable {
                 .receiveSnapshots(endpoints);
     }
 
+    private HttpBody route(HttpExchange exchange) {
+        return isFromWebPage(exchange)
+                ? HttpResponses.afterBody(() -> HttpResponses.text(exchange, 403, "the peer port serves no web pages"))
+                : router.open(exchange);
+    }
+
+    /**
+     * A site can point its own name at this port (DNS rebinding), and its page could then send and receive Raft
+     * messages. A browser adds the origin to every request but a GET, and its languages to all. No peer does.
+     */
+    private static boolean isFromWebPage(HttpExchange exchange) {
+        return exchange.requestHeader("Origin") != null
+                || (exchange.requestHeader("Accept-Language") != null && !FOR_OPERATORS.contains(exchange.rawPath()));
+    }
+
     static HttpBody refuse(HttpExchange exchange) {
         return HttpResponses.afterBody(() -> HttpResponses.text(exchange, 503, "the member is starting; try again"));
     }
@@ -153,7 +171,7 @@ public final class PeerPort implements AutoCloseable {
                                 FailedWrites.INSTANCE,
                                 new ReceivingTimeout(REQUEST_SECONDS),
                                 new PeerConnection(
-                                        exchange -> router.open(exchange),
+                                        PeerPort.this::route,
                                         environment.memory().pool(Share.CONNECTIONS),
                                         broken));
             }
