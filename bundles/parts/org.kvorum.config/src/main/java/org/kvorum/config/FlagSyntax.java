@@ -44,7 +44,9 @@ public final class FlagSyntax {
             // Any option of a plugin may be a secret.
             return text.replaceAll("(,(?!(?:sign-method|priv-key|pub-key|ttl)=)[^,=]*=)[^,]*", "$1" + HIDDEN);
         }
-        if (setting.equals(Setting.DISCOVERY_PASSWORD) && !text.isEmpty()) {
+        // Whoever knows the token can join a cluster that is being bootstrapped.
+        if ((setting.equals(Setting.DISCOVERY_PASSWORD) || setting.equals(Setting.DISCOVERY_TOKEN))
+                && !text.isEmpty()) {
             return HIDDEN;
         }
         return setting.equals(Setting.DISCOVERY_USER)

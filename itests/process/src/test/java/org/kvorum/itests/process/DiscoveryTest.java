@@ -48,8 +48,8 @@ class DiscoveryTest {
     @Test
     void initialMembersMeetInARegistryAndTheFourthIsTooLate() throws Exception {
         try (var service = KvorumProcess.start(Files.createDirectory(directory.resolve("service")))) {
-            put(service.clientUrls().get(0), "/_etcd/registry/token/_config/size", "3");
-            var flags = List.of("--discovery-endpoints", service.clientUrls().get(0), "--discovery-token", "token");
+            put(service.clientUrls().get(0), "/_etcd/registry/s3cret/_config/size", "3");
+            var flags = List.of("--discovery-endpoints", service.clientUrls().get(0), "--discovery-token", "s3cret");
             for (var name : List.of("a", "b", "c")) {
                 seat(name, flags).process().spawn();
             }
@@ -59,6 +59,8 @@ class DiscoveryTest {
             late.process().spawn();
             assertThat(late.process().awaitEnd(TIMEOUT)).isNotZero();
             assertThat(late.process().log()).anyMatch(line -> line.contains("discovery: cluster is full"));
+            assertThat(seats)
+                    .allSatisfy(seat -> assertThat(seat.process().log()).noneMatch(line -> line.contains("s3cret")));
         }
         // a member with a log does not need the registry
         var first = seats.get(0).process();

@@ -21,11 +21,9 @@ public final class SettingsTable {
 
     private static Json row(MemberSettings settings, Setting<?> setting) {
         boolean changed = !settings.get(setting).equals(setting.byDefault());
-        // The log has this token, as that of etcd does. A page has more readers, who could join a new cluster with it.
-        boolean hidden = changed && setting.equals(Setting.DISCOVERY_TOKEN);
         return new Json()
                 .put("name", setting.flag())
-                .put("value", hidden ? FlagSyntax.HIDDEN : FlagSyntax.format(settings, setting))
+                .put("value", FlagSyntax.format(settings, setting))
                 .put("default", FlagSyntax.defaultOf(setting))
                 .put("changed", changed)
                 .put("live", setting.isLive())

@@ -19,9 +19,14 @@ record RegistryKeys(String token) {
         // etcd would normalize such a path and use a different registry.
         if (List.of(token.split("/", -1)).stream()
                 .anyMatch(part -> List.of("", ".", "..").contains(part))) {
-            throw new DiscoveryException(
-                    "discovery: token is bad: --discovery-token \"" + token + "\" is not the name of a registry");
+            throw new DiscoveryException("discovery: token is bad: --discovery-token is not the name of a registry,"
+                    + " because it has an empty part, \".\" or \"..\" between its slashes");
         }
+    }
+
+    /** Returns a key for a message: without the token, with which anyone could register. */
+    String withoutToken(String key) {
+        return ROOT + "TOKEN" + key.substring(ROOT.length() + token.length());
     }
 
     String size() {

@@ -86,7 +86,8 @@ final class RegistrySearch {
         return client.keyValue().get(keys.size()).thenCompose(size -> {
             int members = Registry.parseSize(
                     size.orElseThrow(() -> new DiscoveryException("discovery: size key not found: the service has no "
-                                    + keys.size() + "; put the number of members there, or correct --discovery-token"))
+                                    + keys.withoutToken(keys.size())
+                                    + "; put the number of members there, or correct --discovery-token"))
                             .text());
             return client.keyValue().get(Get.of(members())).thenApply(found -> {
                 var registry = new Registry(members, found.entries(), found.revision());
@@ -110,8 +111,8 @@ final class RegistrySearch {
             var there =
                     done.succeeded() ? request.self() : done.entries(0).get(0).text();
             if (!there.equals(request.self())) {
-                throw new DiscoveryException("discovery: found duplicate id: " + ownKey + " is " + there
-                        + ", this member is " + request.self());
+                throw new DiscoveryException("discovery: found duplicate id: " + keys.withoutToken(ownKey) + " is "
+                        + there + ", this member is " + request.self());
             }
         });
     }

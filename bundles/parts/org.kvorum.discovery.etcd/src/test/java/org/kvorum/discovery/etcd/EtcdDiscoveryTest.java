@@ -129,7 +129,7 @@ final class EtcdDiscoveryTest {
     void refusesAMissingOrInvalidSize() {
         assertThatThrownBy(() -> get(search("a", "--discovery-token=other")))
                 .hasMessageContaining(
-                        "discovery: size key not found: the service has no" + " /_etcd/registry/other/_config/size");
+                        "discovery: size key not found: the service has no" + " /_etcd/registry/TOKEN/_config/size");
         service.put(REGISTRY + "_config/size", "many");
         assertThatThrownBy(() -> get(search("a"))).hasMessageContaining("discovery: size key is bad: \"many\"");
         service.put(REGISTRY + "_config/size", "0");
