@@ -21,8 +21,8 @@ import org.kvorum.tls.TlsFiles;
 
 /**
  * The channel to a member of this process, and connections to the other members for {@code --cluster}. These use the
- * member's own certificate. Without {@code --trusted-ca-file} the member knows no CA, and accepts any certificate: it
- * sends neither keys nor credentials to other members.
+ * member's own certificate. Without {@code --trusted-ca-file}, the CAs of the system verify the other members. With
+ * {@code --auto-tls}, nothing can.
  */
 final class MemberConnections implements Connections {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -69,7 +69,7 @@ final class MemberConnections implements Connections {
                     settings.get(forClients ? Setting.CLIENT_KEY_FILE : Setting.KEY_FILE),
                     settings.get(Setting.TRUSTED_CA_FILE),
                     "");
-            var tls = ConnectionOptions.tls(files, "", files.authorities().isEmpty());
+            var tls = ConnectionOptions.tls(files, "", files.authorities().isEmpty() && settings.get(Setting.AUTO_TLS));
             var options =
                     new ConnectionOptions(tls, false, TIMEOUT, Duration.ZERO, Duration.ZERO, false, Integer.MAX_VALUE);
             try {

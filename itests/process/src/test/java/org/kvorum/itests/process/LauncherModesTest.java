@@ -133,6 +133,27 @@ class LauncherModesTest {
                 .statusCode();
     }
 
+    @Test
+    @Tag("full")
+    void theShellRefusesAMemberWithACertificateOfAnUnknownAuthority() throws Exception {
+        var own = TestCertificates.authority(directory, "ca").issue("member", "127.0.0.1");
+        var secure = Map.of(
+                "cert-file", own.certificateFile().toString(),
+                "key-file", own.keyFile().toString());
+        var conf = Files.createDirectory(directory.resolve("conf"));
+        Files.write(conf.resolve("org.kvorum.member-b.cfg"), lines("", flags("b", 3, secure)));
+        var first = flags("a", 1, secure);
+        first.putAll(Map.of("config-dir", conf.toString(), "shell-socket", "true"));
+
+        try (var process = new MemberProcess(directory, lines("--", first))) {
+            process.spawn();
+            try (var shell = new ShellClient(directory.resolve("a"))) {
+                shell.run("kvorum.member=a");
+                shell.await("status --cluster", shown -> shown.contains("unknown authority"));
+            }
+        }
+    }
+
     /** The second member comes from a configuration file, so this also shows that these work. */
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
