@@ -133,8 +133,8 @@ service:
 # Restricts incoming connections, if the cluster's network plugin enforces it. Only members reach the peer port.
 networkPolicy:
   enabled: true
-  # With false, only pods of the namespace with the label "FULLNAME-client: true" reach the client port.
-  allowExternal: true
+  # Only pods of the namespace with the label "FULLNAME-client: true" reach the client port. With true, everyone does.
+  allowExternal: false
   # Additional ingress rules, such as for clients in other namespaces.
   extraIngress: []
 

@@ -125,7 +125,8 @@ final class ChartTest {
             pdb.minAvailable=51% | minAvailable: 51%
             pdb.maxUnavailable=2,replicaCount=5 | maxUnavailable: 2
             networkPolicy.enabled=true | - ports: [{port: 2379}, {port: 2380}] from: - podSelector: {"matchLabels"
-            networkPolicy.allowExternal=false | [{port: 2379}] from: - podSelector: {matchLabels: {"a-kvorum-client"
+            networkPolicy.allowExternal=true | - ports: [{port: 2379}] # Metrics
+            networkPolicy.enabled=true | [{port: 2379}] from: - podSelector: {matchLabels: {"a-kvorum-client"
             """)
     void customaryValuesHaveTheirEffect(String values, String expected) throws Exception {
         assertThat(render(values)).containsIgnoringWhitespaces(expected);
