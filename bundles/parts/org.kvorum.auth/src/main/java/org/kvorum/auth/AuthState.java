@@ -24,10 +24,17 @@ final class AuthState {
     /** The revision of a cluster without users. */
     private static final long FIRST_REVISION = 1;
 
+    /** The heap's reserve has space for the copies of a record up to this size, as for those of a value. */
+    private static final long SMALL_RECORD_BYTES = 8L << 20;
+
+    /** Each change encodes the whole record again, and the storage engine copies that. */
+    private static final int LARGE_RECORD_COPIES = 3;
+
     private final Backend backend;
     private final Map<String, User> users = new ConcurrentHashMap<>();
     private final Map<String, Role> roles = new ConcurrentHashMap<>();
-    private final Map<String, Rights> rights = new ConcurrentHashMap<>();
+    private final RightsCache rights = new RightsCache();
+    private volatile long heapBytes;
     private volatile boolean enabled;
 
     /**
@@ -58,7 +65,7 @@ final class AuthState {
         try (var view = backend.view()) {
             try (var cursor = view.cursor(Bucket.AUTH_USERS, Bytes.EMPTY, Bytes.EMPTY)) {
                 while (cursor.next()) {
-                    var user = User.decode(cursor.value());
+                    var user = User.decode(cursor.value().compact());
                     storedUsers.put(user.name(), user);
                 }
             }
@@ -76,6 +83,8 @@ final class AuthState {
             // Requests are checked meanwhile: never remove entries that remain valid.
             replace(users, storedUsers);
             replace(roles, storedRoles);
+            heapBytes = users.values().stream().mapToLong(AuthState::charge).sum()
+                    + roles.values().stream().mapToLong(AuthState::charge).sum();
             revision = next;
             restoredRevision = revision;
             passwordRevisions.clear();
@@ -87,6 +96,23 @@ final class AuthState {
     private static <T> void replace(Map<String, T> old, Map<String, T> by) {
         old.keySet().retainAll(by.keySet());
         old.putAll(by);
+    }
+
+    /** Returns the memory of the users and roles, with what is needed to use and to change them. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long charge(@Nullable User user) {
+        return user == null ? 0 : withCopies(user.heapBytes());
+    }
+
+    private static long charge(@Nullable Role role) {
+        return role == null ? 0 : withCopies(role.heapBytes());
+    }
+
+    private static long withCopies(long bytes) {
+        return bytes + LARGE_RECORD_COPIES * Math.max(0, bytes - SMALL_RECORD_BYTES);
     }
 
     boolean isEnabled() {
@@ -123,13 +149,13 @@ final class AuthState {
     @Nullable
     Rights rightsOf(String username) {
         long current = revision;
-        var known = rights.get(username);
-        if (known != null && known.revision == current) {
-            return known;
-        }
         var user = users.get(username);
         if (user == null) {
             return null;
+        }
+        var known = rights.get(user.roles());
+        if (known != null && known.revision == current) {
+            return known;
         }
         var granted = user.roles().stream()
                 .map(roles::get)
@@ -138,7 +164,7 @@ final class AuthState {
                 .toList();
         var computed = new Rights(
                 current, user.isRoot(), keys(granted, KeyPermission.READ), keys(granted, KeyPermission.WRITE));
-        rights.put(username, computed);
+        rights.put(user.roles(), computed, heapBytes / 2);
         return computed;
     }
 
@@ -168,9 +194,11 @@ final class AuthState {
 
     /** Returns whether there was such a user. */
     boolean deleteUser(String name) {
-        if (users.remove(name) == null) {
+        var removed = users.remove(name);
+        if (removed == null) {
             return false;
         }
+        count(-charge(removed));
         backend.delete(Bucket.AUTH_USERS, Bytes.utf8(name));
         passwordRevisions.remove(name);
         return true;
@@ -178,9 +206,11 @@ final class AuthState {
 
     /** Deletes a role, and takes it from all users. Returns whether there was such a role. */
     boolean deleteRole(String name) {
-        if (roles.remove(name) == null) {
+        var removed = roles.remove(name);
+        if (removed == null) {
             return false;
         }
+        count(-charge(removed));
         backend.delete(Bucket.AUTH_ROLES, Bytes.utf8(name));
         for (var user : users.values()) {
             if (user.roles().contains(name)) {
@@ -191,13 +221,20 @@ final class AuthState {
     }
 
     void put(User user) {
-        users.put(user.name(), user);
+        count(charge(user) - charge(users.put(user.name(), user)));
         backend.put(Bucket.AUTH_USERS, Bytes.utf8(user.name()), user.encode());
     }
 
     void put(Role role) {
-        roles.put(role.name(), role);
-        backend.put(Bucket.AUTH_ROLES, Bytes.utf8(role.name()), role.encode());
+        // The keys of the request are slices, which would keep its whole message in memory.
+        var encoded = role.encode();
+        count(charge(role) - charge(roles.put(role.name(), Role.decode(encoded))));
+        backend.put(Bucket.AUTH_ROLES, Bytes.utf8(role.name()), encoded);
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply loop writes it
+    private void count(long bytes) {
+        heapBytes += bytes;
     }
 
     /** Ends a change. */

@@ -57,6 +57,11 @@ final class BackendAuthStore implements AuthStore {
     }
 
     @Override
+    public long heapBytes() {
+        return state.heapBytes();
+    }
+
+    @Override
     public @Nullable ErrorCode apply(AuthCommand command, long index) {
         return changes.apply(command, index);
     }
@@ -106,6 +111,12 @@ final class BackendAuthStore implements AuthStore {
     @Override
     public @Nullable ErrorCode checkWrite(Caller caller, KeyRange keys) {
         return check(caller, keys, true);
+    }
+
+    @Override
+    public boolean isDisputed(Caller caller, KeyRange keys, boolean write) {
+        var its = caller.kind() == Caller.Kind.USER ? state.rightsOf(caller.username()) : null;
+        return its != null && !its.root() && (write ? its.writable() : its.readable()).isDisputed(keys);
     }
 
     @Override
@@ -179,11 +190,9 @@ final class BackendAuthStore implements AuthStore {
             return ErrorCode.AUTH_NOT_ENABLED;
         }
         var user = state.user(username);
-        if (user != null && user.noPassword()) {
-            return ErrorCode.NO_PASSWORD_USER;
-        }
-        if (user == null || !passwords.matches(user, password)) {
-            // Only for users that exist: that check is slow, so an anonymous client cannot flood the log.
+        // Neither the error nor its delay may show whether the user exists.
+        if (!passwords.matches(user, password)) {
+            // An unknown name may be long, or a password in the wrong field.
             if (user != null) {
                 LOG.atWarn()
                         .addKeyValue("user-name", username)

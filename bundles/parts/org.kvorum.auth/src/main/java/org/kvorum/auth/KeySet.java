@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.HeapArrays;
 
 /**
  * A set of keys: the union of ranges. Overlapping and adjacent ranges are merged, so that a check is one binary search.
@@ -18,76 +19,98 @@ import org.kvorum.bytes.KeyRange;
  * </pre>
  */
 final class KeySet {
-    private static final Bytes ZERO = Bytes.of((byte) 0);
+    /** The objects of a permission here, with its nodes in both trees. */
+    private static final int PERMISSION_BYTES = 256;
 
-    private final List<Interval> intervals;
+    private final List<KeyInterval> granted;
+    private final List<KeyInterval> intervals;
+    private final long heapBytes;
 
-    /** The keys from {@code begin} up to, but without, {@code end}; {@code null} for no end. */
-    private record Interval(Bytes begin, @Nullable Bytes end) {
-        static Interval of(KeyRange range) {
-            if (range.isOpen()) {
-                return new Interval(range.key(), null);
-            }
-            // There is no key between k and k0.
-            return new Interval(range.key(), range.isSingle() ? range.key().concat(ZERO) : range.rangeEnd());
-        }
+    /** Built for the first empty range. */
+    private volatile @Nullable Trees trees;
 
-        boolean reaches(@Nullable Bytes other) {
-            return end == null || (other != null && other.compareTo(end) <= 0);
-        }
-    }
+    private record Trees(PermissionTree current, PermissionTree older) {}
 
-    private KeySet(List<Interval> intervals) {
+    private KeySet(List<KeyInterval> granted, List<KeyInterval> intervals, long heapBytes) {
+        this.granted = granted;
         this.intervals = intervals;
+        this.heapBytes = heapBytes;
     }
 
+    /** Returns the union of the ranges, which are in the order of a {@link PermissionTree}. */
     static KeySet of(Collection<KeyRange> ranges) {
-        var merged = new ArrayList<Interval>();
-        var sorted = ranges.stream()
-                .map(Interval::of)
-                .sorted(Comparator.comparing(Interval::begin))
-                .toList();
-        for (var next : sorted) {
+        var granted = ranges.stream().map(KeyInterval::of).toList();
+        var merged = new ArrayList<KeyInterval>();
+        for (var next : granted.stream()
+                .sorted(Comparator.comparing(KeyInterval::begin))
+                .toList()) {
             var last = merged.isEmpty() ? null : merged.getLast();
-            if (last == null || !last.reaches(next.begin)) {
+            if (last == null || !last.reaches(next.begin())) {
                 merged.add(next);
-            } else if (!last.reaches(next.end)) {
-                merged.set(merged.size() - 1, new Interval(last.begin, next.end));
+            } else if (!last.reaches(next.end())) {
+                merged.set(merged.size() - 1, new KeyInterval(last.begin(), next.end()));
             }
         }
-        return new KeySet(merged);
+        return new KeySet(
+                granted, merged, ranges.stream().mapToLong(KeySet::heapBytes).sum());
+    }
+
+    /** Returns the memory that a set needs for this range. */
+    static long heapBytes(KeyRange range) {
+        return PERMISSION_BYTES
+                + (range.isSingle() ? HeapArrays.bytes(range.key().length() + 1L) : 0);
+    }
+
+    /** Returns the memory that the set needs in addition to its ranges. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     /** Returns the ranges, sorted. */
     List<KeyRange> ranges() {
-        return intervals.stream()
-                .map(interval -> new KeyRange(interval.begin, interval.end == null ? ZERO : interval.end))
-                .toList();
+        return intervals.stream().map(KeyInterval::range).toList();
     }
 
-    /**
-     * Returns whether the set contains all keys of the range. An empty range is covered if the set contains its first
-     * key; etcd sometimes rejects it then.
-     */
+    /** Returns whether the set contains all keys of the range. For an empty range, returns the verdict of etcd 3.7. */
     boolean covers(KeyRange range) {
         var candidate = containing(range.key());
-        return candidate != null
-                && (range.isSingle() || range.isEmpty() || candidate.reaches(range.isOpen() ? null : range.rangeEnd()));
+        if (candidate == null || range.isSingle()) {
+            return candidate != null;
+        }
+        return range.isEmpty()
+                ? trees().current.permits(range)
+                : candidate.reaches(range.isOpen() ? null : range.rangeEnd());
+    }
+
+    /** Returns whether the versions of etcd disagree on whether the set covers the range. */
+    boolean isDisputed(KeyRange range) {
+        return range.isEmpty() && trees().older.permits(range) != covers(range);
+    }
+
+    private Trees trees() {
+        var known = trees;
+        if (known == null) {
+            known = new Trees(
+                    new PermissionTree(granted, PermissionTree.ETCD_3_7),
+                    new PermissionTree(granted, PermissionTree.ETCD_3_6));
+            trees = known;
+        }
+        return known;
     }
 
     /** Returns the end of the interval with the key, {@code null} if it is open. Without one, returns the next key. */
     @Nullable
     Bytes endAfter(Bytes key) {
         var interval = containing(key);
-        return interval == null ? key.concat(ZERO) : interval.end;
+        return interval == null ? key.concat(KeyInterval.ZERO) : interval.end();
     }
 
-    private @Nullable Interval containing(Bytes key) {
+    private @Nullable KeyInterval containing(Bytes key) {
         int low = 0;
         int high = intervals.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (intervals.get(middle).begin.compareTo(key) <= 0) {
+            if (intervals.get(middle).begin().compareTo(key) <= 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -97,6 +120,6 @@ final class KeySet {
             return null;
         }
         var candidate = intervals.get(low - 1);
-        return candidate.end == null || key.compareTo(candidate.end) < 0 ? candidate : null;
+        return candidate.endsAfter(key) ? candidate : null;
     }
 }

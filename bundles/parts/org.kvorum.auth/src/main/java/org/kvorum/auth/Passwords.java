@@ -23,11 +23,15 @@ import org.kvorum.bytes.Bytes;
  */
 final class Passwords {
     private static final int SALT_BYTES = 16;
+    private static final int HASH_CHARS = 53;
     private static final int KEY_BYTES = 32;
     private static final String FAST_HASH = "HmacSHA256";
 
     private final RandomGenerator random;
     private final int cost;
+
+    /** A well-formed hash with the cost of new ones. */
+    private final Bytes dummyHash;
     /** Created by the first login. */
     private @Nullable SecretKeySpec key;
 
@@ -39,6 +43,7 @@ final class Passwords {
     Passwords(RandomGenerator random, int cost) {
         this.random = random;
         this.cost = cost;
+        this.dummyHash = Bytes.utf8("$2a$" + cost / 10 + cost % 10 + "$" + ".".repeat(HASH_CHARS));
     }
 
     /** Returns the bcrypt hash in Base64, as etcd replicates it. */
@@ -47,24 +52,32 @@ final class Passwords {
         return Base64.getEncoder().encodeToString(hash);
     }
 
-    boolean matches(User user, String password) {
+    /** Checks a password. Without a user, or without a hash to compare, that takes as long as with a wrong one. */
+    boolean matches(@Nullable User user, String password) {
         var fastHash = fastHash(password);
+        if (user == null || user.noPassword() || user.password().isEmpty()) {
+            var _ = verifies(password, dummyHash);
+            return false;
+        }
         var known = verified.get(user.name());
         if (known != null
                 && known.hash.equals(user.password())
                 && MessageDigest.isEqual(known.fastHash.toByteArray(), fastHash)) {
             return true;
         }
-        // As in etcd, only new passwords have a length limit. Older versions accepted longer ones, and hashed the
-        // start.
-        var bytes = utf8(password);
-        var significant = Arrays.copyOf(bytes, Math.min(bytes.length, AuthStore.PASSWORD_BYTES_MAX));
-        boolean correct = !user.password().isEmpty()
-                && BCrypt.verifyer().verify(significant, user.password().toByteArray()).verified;
+        boolean correct = verifies(password, user.password());
         if (correct) {
             verified.put(user.name(), new Verified(user.password(), Bytes.wrap(fastHash)));
         }
         return correct;
+    }
+
+    private static boolean verifies(String password, Bytes hash) {
+        // As in etcd, only new passwords have a length limit. Older versions accepted longer ones, and hashed the
+        // start.
+        var bytes = utf8(password);
+        var significant = Arrays.copyOf(bytes, Math.min(bytes.length, AuthStore.PASSWORD_BYTES_MAX));
+        return BCrypt.verifyer().verify(significant, hash.toByteArray()).verified;
     }
 
     void forget(String username) {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.KeyPermission;
 
@@ -21,6 +22,9 @@ import org.kvorum.command.KeyPermission;
  * @param permissions its permissions, sorted by key
  */
 record Role(String name, List<KeyPermission> permissions) {
+    private static final int ROLE_BYTES = 192;
+    private static final int PERMISSION_BYTES = 128;
+
     Role {
         permissions = List.copyOf(permissions);
     }
@@ -29,6 +33,18 @@ record Role(String name, List<KeyPermission> permissions) {
         return new Role(
                 findBytes(NAME_FIELD_NUMBER, message).toStringUtf8(),
                 findAll(KEYPERMISSION_FIELD_NUMBER, message, in -> KeyPermission.decode(in.bytes())));
+    }
+
+    /** Returns the memory of the role, and of the sets of keys that a user reads and writes with it. */
+    long heapBytes() {
+        long encoded = 3L * name.length();
+        long sets = 0;
+        for (var permission : permissions) {
+            var keys = permission.keys();
+            encoded += PERMISSION_BYTES + keys.key().length() + keys.rangeEnd().length();
+            sets += 2 * KeySet.heapBytes(keys);
+        }
+        return ROLE_BYTES + 2L * name.length() + HeapArrays.bytes(encoded) + sets;
     }
 
     Bytes encode() {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.HeapArrays;
 import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.proto.authpb.UserAddOptions;
@@ -27,6 +28,11 @@ record User(String name, Bytes password, boolean noPassword, List<String> roles)
     /** The order of names in etcd's responses. */
     static final Comparator<String> BYTE_ORDER = Comparator.comparing(Bytes::utf8);
 
+    /** Includes the entries for its password's revision and its last login. */
+    private static final int USER_BYTES = 512;
+
+    private static final int ROLE_BYTES = 64;
+
     User {
         roles = List.copyOf(roles);
     }
@@ -38,6 +44,15 @@ record User(String name, Bytes password, boolean noPassword, List<String> roles)
                 WireReader.findBytes(PASSWORD_FIELD_NUMBER, message),
                 WireReader.findNumber(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, options) != 0,
                 WireReader.findAll(ROLES_FIELD_NUMBER, message, WireReader::string));
+    }
+
+    /** Returns the memory of the user, and of the record that its password may be a slice of. */
+    long heapBytes() {
+        long chars = name.length() + roles.stream().mapToLong(String::length).sum();
+        return USER_BYTES
+                + (long) ROLE_BYTES * roles.size()
+                + 2 * chars
+                + HeapArrays.bytes(password.length() + 3 * chars);
     }
 
     Bytes encode() {

@@ -234,7 +234,7 @@ final class BackendAuthStoreTest {
         assertThat(store.checkPassword("alice", "alice's")).isNull();
         assertThat(store.checkPassword("alice", "other")).isEqualTo(ErrorCode.AUTH_FAILED);
         assertThat(store.checkPassword("bob", "bob's")).isEqualTo(ErrorCode.AUTH_FAILED);
-        assertThat(store.checkPassword("machine", "")).isEqualTo(ErrorCode.NO_PASSWORD_USER);
+        assertThat(store.checkPassword("machine", "")).isEqualTo(ErrorCode.AUTH_FAILED);
         apply(new AuthCommand.UserChangePassword("alice", store.hash("new")));
         assertThat(store.checkPassword("alice", "alice's")).isEqualTo(ErrorCode.AUTH_FAILED);
         assertThat(store.checkPassword("alice", "new")).isNull();

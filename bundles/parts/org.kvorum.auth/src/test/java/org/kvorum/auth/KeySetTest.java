@@ -48,9 +48,17 @@ final class KeySetTest {
             boolean expected = KEYS.stream()
                     .filter(asked.isEmpty() ? asked.key()::equals : asked::contains)
                     .allMatch(key -> granted.stream().anyMatch(range -> range.contains(key)));
-            assertThat(KeySet.of(granted).covers(asked))
-                    .as("%s in %s", asked, granted)
-                    .isEqualTo(expected);
+            // For an inverted range, etcd may miss the permission: see InvertedRangeTest.
+            boolean mayMiss = asked.isEmpty()
+                    && granted.stream()
+                            .anyMatch(range -> asked.rangeEnd().compareTo(range.key()) <= 0
+                                    && range.key().compareTo(asked.key()) < 0
+                                    && !range.contains(asked.key()));
+            if (!expected || !mayMiss) {
+                assertThat(KeySet.of(granted).covers(asked))
+                        .as("%s in %s", asked, granted)
+                        .isEqualTo(expected);
+            }
             var merged = KeySet.of(granted).ranges();
             assertThat(merged.stream().anyMatch(range -> range.contains(asked.key())))
                     .isEqualTo(granted.stream().anyMatch(range -> range.contains(asked.key())));

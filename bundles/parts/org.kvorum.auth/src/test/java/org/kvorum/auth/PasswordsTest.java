@@ -2,10 +2,14 @@
 package org.kvorum.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +32,29 @@ final class PasswordsTest {
         assertThat(passwords.matches(user, password)).as("the second time").isTrue();
         assertThat(passwords.matches(user, password.substring(1))).isFalse();
         assertThat(passwords.matches(user, "")).isFalse();
+    }
+
+    /** bcrypt allocates its state. Without that work, the check would be many times faster. */
+    @Test
+    void aUserWithoutAHashCostsAsMuchAsAWrongPassword() {
+        var known = user(Bytes.wrap(Base64.getDecoder().decode(passwords.hash("secret"))));
+        long wrong = allocatedBytes(known);
+
+        assertThat(allocatedBytes(null)).isCloseTo(wrong, withinPercentage(20));
+        assertThat(allocatedBytes(new User("machine", Bytes.EMPTY, true, List.of())))
+                .isCloseTo(wrong, withinPercentage(20));
+    }
+
+    private long allocatedBytes(@Nullable User user) {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 5; i++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            boolean matches = passwords.matches(user, "wrong");
+            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+            assertThat(matches).isFalse();
+        }
+        return least;
     }
 
     @Test

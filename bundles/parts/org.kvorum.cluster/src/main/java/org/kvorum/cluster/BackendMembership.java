@@ -57,6 +57,9 @@ final class BackendMembership implements Membership {
     /** The context of a removal by {@code --force-new-cluster}, and the value of the removed id. */
     static final Bytes FORCED = Bytes.utf8("forced");
 
+    private static final int ITEM_BYTES = 512;
+    private static final int CHAR_BYTES = 8;
+
     private static final int ONE_STORE_SINCE_MINOR = 6;
 
     private static final String LEGACY_VERSION = "/0/version";
@@ -99,11 +102,33 @@ final class BackendMembership implements Membership {
      * @param removed the ids of removed members, which are never used again
      */
     private record Snapshot(
-            SortedMap<Long, MemberInfo> members, Set<Long> removed, String clusterVersion, String downgradeTarget) {
+            SortedMap<Long, MemberInfo> members,
+            Set<Long> removed,
+            String clusterVersion,
+            String downgradeTarget,
+            long heapBytes) {
         Snapshot {
             members = Collections.unmodifiableSortedMap(members);
             removed = Set.copyOf(removed);
             LoggedNames.register(members.values());
+        }
+
+        Snapshot(
+                SortedMap<Long, MemberInfo> members, Set<Long> removed, String clusterVersion, String downgradeTarget) {
+            this(members, removed, clusterVersion, downgradeTarget, measure(members.values(), removed));
+        }
+
+        /** Includes the copies in JSON: the records, and the store of etcd's older format in each Raft snapshot. */
+        private static long measure(Collection<MemberInfo> members, Set<Long> removed) {
+            long texts = 0;
+            for (var member : members) {
+                for (var field : List.of(List.of(member.name()), member.peerUrls(), member.clientUrls())) {
+                    for (var text : field) {
+                        texts += ITEM_BYTES + (long) CHAR_BYTES * text.length();
+                    }
+                }
+            }
+            return texts + (long) ITEM_BYTES * removed.size();
         }
 
         Snapshot with(MemberInfo member) {
@@ -134,6 +159,11 @@ final class BackendMembership implements Membership {
     @Override
     public boolean isRemoved(long id) {
         return snapshot.removed.contains(id);
+    }
+
+    @Override
+    public long heapBytes() {
+        return snapshot.heapBytes;
     }
 
     @Override

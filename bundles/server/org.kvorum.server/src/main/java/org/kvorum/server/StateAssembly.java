@@ -102,6 +102,7 @@ final class StateAssembly {
         var backend = machine.backend();
         return machine.store().indexBytes()
                 + machine.lessor().heapBytes()
+                + machine.metadataBytes()
                 + machine.store().batchBytes(backend.memoryBytesPerWrite())
                 + (backend.durable() ? 0 : backend.diskBytes());
     }

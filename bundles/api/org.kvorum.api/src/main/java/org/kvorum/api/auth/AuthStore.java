@@ -31,6 +31,9 @@ public interface AuthStore extends AuthView, AutoCloseable {
     /** Reads all users and roles again, after the contents of the backend were replaced. */
     void restore();
 
+    /** Returns how much of the heap the users and roles need. Thread-safe and fast. */
+    long heapBytes();
+
     /** Checks a login by password. Returns the reason to reject it, or {@code null}. Takes about 50 ms. */
     @Nullable
     ErrorCode checkPassword(String username, String password);

@@ -49,6 +49,12 @@ public interface AuthView {
     ErrorCode checkWrite(Caller caller, KeyRange keys);
 
     /**
+     * Returns whether the versions of etcd disagree on the caller's permission for a range without keys. A write with
+     * such a range must not be proposed, because only some members of a mixed cluster would apply it.
+     */
+    boolean isDisputed(Caller caller, KeyRange keys, boolean write);
+
+    /**
      * Returns the first key after this one that needs a check of its own: the caller's roles grant all keys between
      * them. Returns {@code null} if they grant all later keys.
      */

@@ -42,6 +42,9 @@ public interface Membership {
     /** Returns whether the member with this id was removed; a removed id is never used again. */
     boolean isRemoved(long id);
 
+    /** Returns how much of the heap the members and the removed ids need. Thread-safe and fast. */
+    long heapBytes();
+
     /**
      * Returns the members that have left by a {@link MembershipFactory#pendingReplacement}, and whose address no member
      * has.

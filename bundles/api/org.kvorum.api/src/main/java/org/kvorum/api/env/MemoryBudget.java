@@ -43,8 +43,8 @@ public final class MemoryBudget {
          */
         RESERVE(12, Long.MAX_VALUE),
         /**
-         * Keys, their revisions and leases, and the records of a storage engine in memory. It gets the rest of the
-         * heap.
+         * Keys, their revisions, leases, users and roles, and the records of a storage engine in memory. It gets the
+         * rest of the heap.
          */
         DATA(1, Long.MAX_VALUE);
 

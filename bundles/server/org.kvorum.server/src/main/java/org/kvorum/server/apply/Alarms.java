@@ -4,7 +4,9 @@ package org.kvorum.server.apply;
 import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
@@ -20,6 +22,13 @@ import org.slf4j.spi.LoggingEventBuilder;
 public final class Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
 
+    /** An alarm, with its place in the list, in the next version of the list, and in a response. */
+    private static final int ALARM_BYTES = 256;
+
+    /** A client can name any member id, and a series stays after its alarm has ended. */
+    private static final int SERIES_MAX = 1000;
+
+    private final Set<AlarmRequest> withSeries = new HashSet<>();
     private final Backend backend;
     private final Metrics.Gauge shown;
     private volatile List<AlarmRequest> active;
@@ -48,7 +57,15 @@ public final class Alarms {
     }
 
     private void show(AlarmRequest alarm, int value) {
-        shown.set(value, Long.toHexString(alarm.memberId()), kind(alarm));
+        if (withSeries.size() < SERIES_MAX || withSeries.contains(alarm)) {
+            withSeries.add(alarm);
+            shown.set(value, Long.toHexString(alarm.memberId()), kind(alarm));
+        }
+    }
+
+    /** Returns how much of the heap the alarms need. */
+    public long heapBytes() {
+        return (long) ALARM_BYTES * active.size();
     }
 
     private static String kind(AlarmRequest alarm) {

@@ -17,6 +17,7 @@ import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyAccess;
+import org.kvorum.command.TxnRequest;
 
 /**
  * Compares requests with the permissions of their callers. Every check returns the reason to reject the caller, or
@@ -38,7 +39,22 @@ public record PermissionChecker(AuthView auth, LeaseView lessor) {
                 && (access == MethodAccess.USERS || request.touches().isEmpty())) {
             refusal = auth.checkUser(caller);
         }
-        return refusal == null ? check(request.touches(), caller) : refusal;
+        if (refusal == null) {
+            refusal = check(request.touches(), caller);
+        }
+        return refusal == null && isDisputed(request, caller) ? ErrorCode.PERMISSION_DENIED : refusal;
+    }
+
+    private boolean isDisputed(AdmissionRequest request, Caller caller) {
+        if (request.command() instanceof TxnRequest txn && !txn.isReadOnly()) {
+            for (var touch : request.touches()) {
+                if (touch.keys().isEmpty()
+                        && auth.isDisputed(caller, touch.keys(), touch.kind() != KeyAccess.Kind.READ)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /**

@@ -44,7 +44,7 @@ public record ClusterRequests(
                 ApiMethod.MEMBER_ADD,
                 text(peerUrls) + "learner:" + learner,
                 caller,
-                () -> reconfiguration.add(peerUrls, learner));
+                () -> dispatcher.writes().ifMetadataFits(() -> reconfiguration.add(peerUrls, learner)));
     }
 
     @Override
@@ -71,7 +71,7 @@ public record ClusterRequests(
                 ApiMethod.MEMBER_UPDATE,
                 RequestText.member(id) + text(peerUrls),
                 caller,
-                () -> reconfiguration.update(id, peerUrls));
+                () -> dispatcher.writes().ifMetadataFits(() -> reconfiguration.update(id, peerUrls)));
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.PutRequest;
@@ -32,6 +33,9 @@ public final class Writes {
      * pending proposals.
      */
     private static final long APPLY_LAG_MAX = 50_000;
+
+    /** The length of a bcrypt hash in Base64. A client may send a hash of its own, of any length. */
+    private static final int HASH_CHARS_MAX = 80;
 
     private final MemberRuntime runtime;
     private final long memberId;
@@ -74,6 +78,9 @@ public final class Writes {
         if (flaw != null) {
             return RequestException.failed(flaw);
         }
+        if (addsMetadata(command) && !hasSpaceForMetadata()) {
+            return noSpaceForMetadata();
+        }
         if (!quota.admits(command)) {
             if (!reportShortage()) {
                 return RequestException.failed(ErrorCode.NO_SPACE);
@@ -109,6 +116,34 @@ public final class Writes {
     <T> CompletableFuture<T> unlessRefused(Supplier<CompletableFuture<T>> change) {
         var refusal = refusal();
         return refusal == null ? change.get() : RequestException.failed(refusal);
+    }
+
+    /** Starts a change of the membership that needs more memory, if there is space for it. */
+    <T> CompletableFuture<T> ifMetadataFits(Supplier<CompletableFuture<T>> change) {
+        return hasSpaceForMetadata() ? change.get() : noSpaceForMetadata();
+    }
+
+    /** The space alarm does not stop these commands, because etcd applies them during one. */
+    private static boolean addsMetadata(Command command) {
+        return switch (command) {
+            case AuthCommand.UserAdd _,
+                    AuthCommand.UserGrantRole _,
+                    AuthCommand.RoleAdd _,
+                    AuthCommand.RoleGrantPermission _ -> true;
+            case AuthCommand.UserChangePassword change ->
+                HASH_CHARS_MAX < change.hashedPassword().length();
+            case AlarmRequest alarm -> alarm.action() == AlarmRequest.ACTIVATE;
+            default -> false;
+        };
+    }
+
+    private boolean hasSpaceForMetadata() {
+        return quota.heap().hasSpaceForMetadata(state.metadataBytes());
+    }
+
+    private <T> CompletableFuture<T> noSpaceForMetadata() {
+        return CompletableFuture.failedFuture(
+                new RequestException(ErrorCode.NO_SPACE, quota.heap().shortage() + ", or delete keys, users or roles"));
     }
 
     /** Returns the reason if this member takes no writes of clients, whatever their entry point. */

@@ -19,6 +19,14 @@ public record HeapUse(MemoryBudget memory) {
         return bytes() < limit() + memory.bytes(Share.RESERVE) / 8;
     }
 
+    /**
+     * Returns whether users, roles, members and alarms of this size may grow. Up to an eighth of the reserve they
+     * always may, because operators need them to repair a cluster whose keys fill the heap.
+     */
+    public boolean hasSpaceForMetadata(long metadataBytes) {
+        return metadataBytes < memory.bytes(Share.RESERVE) / 8 || hasSpace();
+    }
+
     public long bytes() {
         return memory.dataBytes();
     }
@@ -29,8 +37,8 @@ public record HeapUse(MemoryBudget memory) {
 
     /** Returns a message for operators: how much the data needs, and how to provide it. */
     public String shortage() {
-        return "keys, their revisions and leases use " + (bytes() >> 20) + " MiB of the heap; their limit is "
-                + (limit() >> 20) + " MiB; " + MemoryBudget.advice(bytes());
+        return "keys, their revisions, leases, users and roles use " + (bytes() >> 20)
+                + " MiB of the heap; their limit is " + (limit() >> 20) + " MiB; " + MemoryBudget.advice(bytes());
     }
 
     /**

@@ -18,6 +18,11 @@ import org.kvorum.server.auth.PermissionChecker;
 /** The replicated state of a member. Entries change it on the apply loop; a snapshot replaces all of it. */
 public record StateMachine(
         Backend backend, KvStore store, Lessor lessor, Membership membership, Alarms alarms, AuthStore auth) {
+    /** Returns the heap use of the users, roles, members and alarms. */
+    public long metadataBytes() {
+        return auth.heapBytes() + membership.heapBytes() + alarms.heapBytes();
+    }
+
     /**
      * Returns the chain of guards for committed commands, with the executor at its end.
      *
