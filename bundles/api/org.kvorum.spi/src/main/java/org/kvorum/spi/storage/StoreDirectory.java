@@ -82,6 +82,11 @@ public final class StoreDirectory {
         }
     }
 
+    /** Makes the names of new files in the directory durable, on systems that can. Blocks. */
+    public static void sync(Path directory) throws IOException {
+        PortableFiles.syncDirectory(directory);
+    }
+
     private static void rewrite(Path path) throws IOException {
         try (var file = new RandomAccessFile(path.toFile(), "rw")) {
             var piece = new byte[PIECE_BYTES];

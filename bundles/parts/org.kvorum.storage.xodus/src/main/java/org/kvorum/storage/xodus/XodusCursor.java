@@ -5,31 +5,31 @@ import jetbrains.exodus.ByteIterable;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.StoreCursor;
 
 /** A cursor with an upper limit. */
 final class XodusCursor implements StoreCursor {
-    private final XodusStore store;
+    private final XodusView view;
     private final Tree tree;
     private final Transaction transaction;
     private final jetbrains.exodus.env.Cursor cursor;
     private final @Nullable ByteIterable from;
     private final Bytes to;
-    private final Runnable whenClosed;
     private Bytes key = Bytes.EMPTY;
     private long records;
     private boolean started;
     private boolean ended;
+    private boolean failed;
     private boolean closed;
 
-    XodusCursor(XodusStore store, Tree tree, Transaction transaction, Bytes from, Bytes to, Runnable whenClosed) {
-        this.store = store;
+    XodusCursor(XodusView view, Tree tree, Transaction transaction, Bytes from, Bytes to) {
+        this.view = view;
         this.tree = tree;
         this.transaction = transaction;
         this.cursor = tree.records().openCursor(transaction);
         this.from = from.isEmpty() ? null : Tree.iterable(from);
         this.to = to;
-        this.whenClosed = whenClosed;
     }
 
     @Override
@@ -48,7 +48,7 @@ final class XodusCursor implements StoreCursor {
                 tree.checkCount(transaction, records);
             }
         } catch (RuntimeException e) {
-            throw store.failure("read", e);
+            throw failure(e);
         }
         ended = !found || (!to.isEmpty() && key.compareTo(to) >= 0);
         return !ended;
@@ -64,8 +64,13 @@ final class XodusCursor implements StoreCursor {
         try {
             return tree.value(transaction, key, cursor.getValue());
         } catch (RuntimeException e) {
-            throw store.failure("read", e);
+            throw failure(e);
         }
+    }
+
+    private StorageException failure(RuntimeException cause) {
+        failed = true;
+        return view.failure(null, cause);
     }
 
     @Override
@@ -74,7 +79,11 @@ final class XodusCursor implements StoreCursor {
             closed = true;
             ended = true;
             cursor.close();
-            whenClosed.run();
+            if (!failed) {
+                view.giveBack(transaction);
+            } else if (!transaction.isFinished()) {
+                transaction.abort();
+            }
         }
     }
 }

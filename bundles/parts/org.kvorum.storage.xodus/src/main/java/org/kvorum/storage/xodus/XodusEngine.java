@@ -111,6 +111,8 @@ public final class XodusEngine implements StorageEngine {
                 .setGcTransactionTimeout(CLEANING_MILLIS_MAX);
         config.setGcMinUtilization(UTILIZATION_MIN_PERCENT);
         config.setGcFileMinAge(1);
+        // The stored amounts of garbage lack all deletions since Xodus last happened to save them.
+        config.setGcUtilizationFromScratch(true);
         config.setGcFilesDeletionDelay(0);
         return config;
     }

@@ -5,11 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Queue;
 import java.util.stream.Collectors;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
@@ -17,6 +15,10 @@ import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
 import jetbrains.exodus.env.TransactionFinishedException;
+import jetbrains.exodus.io.Block;
+import jetbrains.exodus.io.DataReader;
+import jetbrains.exodus.io.DataWriter;
+import jetbrains.exodus.log.AbstractBlockListener;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
@@ -24,6 +26,7 @@ import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.ScrubResult;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreDirectory;
 import org.kvorum.spi.storage.StoreView;
 import org.kvorum.spi.storage.WriteBatch;
 
@@ -32,9 +35,6 @@ import org.kvorum.spi.storage.WriteBatch;
  * bypass the cache or clean a given file, so the scrub and the management of space use {@link EnvironmentImpl}.
  */
 final class XodusStore implements Store {
-    /** Files with less garbage than one part of this many are not rewritten. */
-    private static final int WASTE_PARTS = 10;
-
     /** Tries store keys in their nodes, while B-trees would read each compared key from another place of the log. */
     private static final StoreConfig TREES = StoreConfig.WITHOUT_DUPLICATES_WITH_PREFIXING;
 
@@ -46,11 +46,14 @@ final class XodusStore implements Store {
     /** Replaced as a whole when a bucket is created. */
     private volatile Map<Bucket, Tree> trees;
 
-    /** The files that {@link #reclaim} still has to rewrite; {@code null} if it is not running. */
-    private @Nullable Queue<Long> files;
+    /** {@code null} unless {@link #reclaim} is running. */
+    private @Nullable Cleaning cleaning;
 
     XodusStore(EnvironmentImpl environment) {
         this.environment = environment;
+        if (environment.getEnvironmentConfig().getLogDurableWrite()) {
+            syncDirectoryForNewFiles();
+        }
         trees = environment.computeInReadonlyTransaction(transaction -> {
             var names = environment.getAllStoreNames(transaction);
             return names.stream()
@@ -107,10 +110,7 @@ final class XodusStore implements Store {
     public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
         try (var view = view()) {
             if (from.isEmpty() && trees.containsKey(bucket)) {
-                var log = environment.getLog();
-                for (long file : log.getAllFileAddresses()) {
-                    log.clearFileFromLogCache(file, 0);
-                }
+                emptyCache();
                 checkLastPage();
             }
             return ScrubResult.byReading(view, bucket, from, bytesMax);
@@ -141,27 +141,15 @@ final class XodusStore implements Store {
         return environment.getLog().getDiskUsage();
     }
 
-    /**
-     * Rewrites one file after the other. The background cleaner of Xodus would be slower, and does not report when it
-     * is done.
-     */
     @Override
     public boolean reclaim() {
         try {
-            var waiting = files;
-            if (waiting == null) {
-                environment.suspendGC();
-                waiting = wastefulFiles();
-                files = waiting;
-            }
-            var file = waiting.poll();
-            if (file != null) {
-                environment.getGC().doCleanFile(file);
-                // also after the last file, because files are deleted only when all earlier views are closed
+            var running = cleaning == null ? new Cleaning(environment) : cleaning;
+            cleaning = running;
+            if (running.step()) {
                 return true;
             }
             stopReclaiming();
-            environment.getGC().waitForPendingGC();
             return false;
         } catch (RuntimeException e) {
             stopReclaiming();
@@ -171,7 +159,7 @@ final class XodusStore implements Store {
 
     /** Ends reclaiming and resumes the background cleaner; a later call starts with the first file again. */
     private void stopReclaiming() {
-        files = null;
+        cleaning = null;
         environment.resumeGC();
     }
 
@@ -210,16 +198,26 @@ final class XodusStore implements Store {
         return environment.openStore(name, TREES, transaction);
     }
 
-    private Queue<Long> wastefulFiles() {
+    private void emptyCache() {
         var log = environment.getLog();
-        var wasteful = new ArrayDeque<Long>();
         for (long file : log.getAllFileAddresses()) {
-            if (file < log.getHighFileAddress()
-                    && environment.getGC().getFileFreeBytes(file) > log.getFileLengthBound() / WASTE_PARTS) {
-                wasteful.add(file);
-            }
+            log.clearFileFromLogCache(file, 0);
         }
-        return wasteful;
+    }
+
+    /** Xodus does that only until its first file is full. A power failure could otherwise lose a synced file. */
+    private void syncDirectoryForNewFiles() {
+        var directory = Path.of(environment.getLocation());
+        environment.getLog().addBlockListener(new AbstractBlockListener() {
+            @Override
+            public void blockCreated(Block block, DataReader reader, DataWriter writer) {
+                try {
+                    StoreDirectory.sync(directory);
+                } catch (IOException e) {
+                    throw new ExodusException(e);
+                }
+            }
+        });
     }
 
     /**
@@ -248,7 +246,9 @@ final class XodusStore implements Store {
         }
     }
 
+    /** Also empties the cache, so that a second read comes from the files. */
     StorageException failure(String what, RuntimeException cause) {
+        emptyCache();
         if (cause instanceof CorruptStoreException corruption) {
             return corruption;
         }

@@ -77,19 +77,19 @@ final class XodusView implements StoreView {
         Transaction transaction = null;
         try {
             transaction = borrow();
-            var lent = transaction;
-            return new XodusCursor(store, tree, lent, from, to, () -> giveBack(lent));
+            return new XodusCursor(this, tree, transaction, from, to);
         } catch (RuntimeException e) {
             throw failure(transaction, e);
         }
     }
 
-    /** Aborts a transaction after a failed read, so that no other thread borrows it. */
-    private StorageException failure(@Nullable Transaction transaction, RuntimeException cause) {
+    /** Aborts the transactions after a failed read, because they may keep the nodes that were read wrongly. */
+    StorageException failure(@Nullable Transaction transaction, RuntimeException cause) {
         try {
             if (transaction != null && !transaction.isFinished()) {
                 transaction.abort();
             }
+            abortIdle();
         } catch (RuntimeException e) {
             cause.addSuppressed(e);
         }
@@ -98,13 +98,17 @@ final class XodusView implements StoreView {
 
     @Override
     public void close() {
+        abortIdle();
+        snapshot.abort();
+    }
+
+    private void abortIdle() {
         for (int i = 0; i < IDLE_MAX; i++) {
             var transaction = idle.getAndSet(i, null);
             if (transaction != null) {
                 transaction.abort();
             }
         }
-        snapshot.abort();
     }
 
     private Transaction borrow() {
@@ -117,7 +121,7 @@ final class XodusView implements StoreView {
         return snapshot.getReadonlySnapshot();
     }
 
-    private void giveBack(Transaction transaction) {
+    void giveBack(Transaction transaction) {
         for (int i = 0; i < IDLE_MAX; i++) {
             if (idle.getPlain(i) == null && idle.compareAndSet(i, null, transaction)) {
                 return;

@@ -13,6 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import jetbrains.exodus.env.EnvironmentConfig;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.Environments;
@@ -194,6 +197,103 @@ final class XodusEngineTest extends StorageEngineContract {
         }
     }
 
+    /** Xodus deletes a rewritten file only after the older views, and forgets that when it counts its garbage again. */
+    @Test
+    void reclaimSkipsFilesThatAwaitDeletion() {
+        var environment = environment();
+        environment.getEnvironmentConfig().setGcStartIn(0);
+        try (var store = new XodusStore(environment)) {
+            try (var _ = store.view()) {
+                fill(store);
+                fill(store);
+                reclaimAll(store);
+                var cleaner = environment.getGC();
+                cleaner.getUtilizationProfile().computeUtilizationFromScratch();
+                while (cleaner.getFileFreeBytes(environment.getLog().getLowAddress()) == 0) {
+                    cleaner.waitForPendingGC();
+                }
+                reclaimAll(store);
+            }
+            reclaimAll(store);
+            assertThat(store.diskBytes()).isLessThan(1_600_000);
+        }
+    }
+
+    /** Xodus stores the amount of garbage in each file only now and then. */
+    @Test
+    void reclaimFindsTheGarbageOfAKilledProcess(@TempDir Path killed) throws IOException {
+        var deletions = new WriteBatch();
+        StoreDirectory.claim(directory, "xodus", 1);
+        var config = new EnvironmentConfig().setLogFileSize(16 << 10).setLogCacheShared(false);
+        var environment = (EnvironmentImpl) Environments.newInstance(directory.toFile(), config);
+        try (var store = new XodusStore(environment)) {
+            for (int i = 0; i < 72; i++) {
+                store.write(new WriteBatch().put(Bucket.KEY, Bytes.bigEndian(i), Bytes.wrap(new byte[500_000])));
+                deletions.delete(Bucket.KEY, Bytes.bigEndian(i));
+            }
+            environment.executeInTransaction(environment.getGC().getUtilizationProfile()::forceSave);
+            store.write(deletions);
+            try (var files = Files.list(directory)) {
+                for (var file : files.filter(each -> !each.endsWith("xd.lck")).toList()) {
+                    Files.copy(file, killed.resolve(file.getFileName()));
+                }
+            }
+        }
+        try (var store = engine().open(new StoreOptions(killed, 32 << 20, false))) {
+            assertThat(store.diskBytes()).isGreaterThan(32 << 20);
+            reclaimAll(store);
+            assertThat(store.diskBytes()).isLessThan(16 << 20);
+        }
+    }
+
+    @Test
+    void theDirectoryIsSyncedForEachNewFile(@TempDir Path other) throws IOException {
+        var events = other.resolve("events.jfr");
+        try (var store = new XodusStore(environment());
+                var recording = new Recording()) {
+            fill(store);
+            long filesBefore = store.diskBytes() >> 18;
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            fill(store);
+            recording.dump(events);
+
+            assertThat(RecordingFile.readAllEvents(events))
+                    .filteredOn(event -> directory.toString().equals(event.getString("path")))
+                    .hasSize((int) ((store.diskBytes() >> 18) - filesBefore))
+                    .isNotEmpty();
+        }
+    }
+
+    @Test
+    void aWrongReadDoesNotStayInTheCache() {
+        try (var store = new XodusStore(environment())) {
+            fill(store);
+        }
+        var environment = environment();
+        try (var store = new XodusStore(environment);
+                var view = store.view()) {
+            assertThat(view.get(Bucket.KEY, Bytes.bigEndian(0))).isNotNull();
+            var wrong = new AtomicBoolean(true);
+            environment.getLog().addReadBytesListener((page, count) -> {
+                if (wrong.get()) {
+                    page[count / 2] ^= 1;
+                }
+            });
+            assertThatThrownBy(() -> view.get(Bucket.KEY, Bytes.bigEndian(7)))
+                    .isInstanceOf(CorruptStoreException.class);
+            wrong.set(false);
+            assertThat(view.get(Bucket.KEY, Bytes.bigEndian(7))).isEqualTo(Bytes.wrap(new byte[50_000]));
+        }
+    }
+
+    private static void reclaimAll(Store store) {
+        boolean more = true;
+        while (more) {
+            more = store.reclaim();
+        }
+    }
+
     /** Writes more data than fits in one file of {@link #environment()}. */
     private static void fill(Store store) {
         for (int i = 0; i < 20; i++) {
@@ -202,7 +302,12 @@ final class XodusEngineTest extends StorageEngineContract {
     }
 
     private EnvironmentImpl environment() {
-        var config = new EnvironmentConfig().setLogFileSize(256).setLogCacheShared(false);
+        var config = new EnvironmentConfig()
+                .setLogFileSize(256)
+                .setLogCachePageSize(8 << 10)
+                .setLogCacheShared(false)
+                .setLogDurableWrite(true)
+                .setGcFilesDeletionDelay(0);
         return (EnvironmentImpl) Environments.newInstance(directory.toFile(), config);
     }
 
