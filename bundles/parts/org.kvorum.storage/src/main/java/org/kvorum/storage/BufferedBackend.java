@@ -16,6 +16,7 @@ import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
@@ -88,12 +89,16 @@ public final class BufferedBackend implements Backend {
         this.options = options;
         this.commitLoop = commitLoop;
         this.series = series;
-        var prepared = PreparedStore.of(new OpenStore(new ReportingStore(store, this::corrupt), commitLoop));
+        var prepared = PreparedStore.of(new OpenStore(checked(store, durable), commitLoop));
         this.store = prepared.store();
         found = prepared.applied();
         accounts = prepared.accounts();
         foundStamp = accounts.foundStamp();
         buffers = new WriteBuffers(options, commitLoop, prepared, found, this::flush);
+    }
+
+    private ReportingStore checked(Store opened, boolean hasFiles) {
+        return new ReportingStore(RereadingStore.of(opened, hasFiles), this::corrupt);
     }
 
     @Override
@@ -266,7 +271,7 @@ public final class BufferedBackend implements Backend {
 
     @Override
     public Successor prepare(Store next) {
-        return PreparedStore.of(new OpenStore(new ReportingStore(next, this::corrupt), commitLoop));
+        return PreparedStore.of(new OpenStore(checked(next, durable), commitLoop));
     }
 
     @Override
@@ -307,7 +312,7 @@ public final class BufferedBackend implements Backend {
     @Override
     public Migration migrateTo(Store target, boolean targetDurable) {
         var begun = new StoreMigration(
-                new ReportingStore(target, this::corrupt),
+                checked(target, targetDurable),
                 targetDurable,
                 engineLock,
                 commitLoop,
@@ -338,11 +343,25 @@ public final class BufferedBackend implements Backend {
         }
 
         @Override
+        public long sizeBytesWith(DatabaseStore target) {
+            var state = buffers.state();
+            long pending = state.inUseBytes() - state.sizes().inUseBytes(0);
+            return pending
+                    + target.databaseSize()
+                            .map(DatabaseSize::bytes)
+                            .orElse(accounts.sizes().inUseBytes(0));
+        }
+
+        @Override
         public CompletableFuture<Void> use(OpenStore target, EngineView view, boolean targetDurable) {
             var old = store;
             retired.add(old);
             store = target;
             durable = targetDurable;
+            if (old.store().reclaimsByItself()) {
+                // No defragmentation has ever reset the estimate.
+                accounts.shrink();
+            }
             temporaryBytes = 0;
             var last = buffers.continueWith(view, sizes());
             return leave(old, last);

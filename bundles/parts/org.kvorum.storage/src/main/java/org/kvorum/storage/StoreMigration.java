@@ -54,6 +54,9 @@ final class StoreMigration implements Backend.Migration {
         /** Returns the current store. */
         Store store();
 
+        /** Returns the size that counts against the quota if the target is used. */
+        long sizeBytesWith(DatabaseStore target);
+
         /** Makes the target the current store, with its first view. Completes when the old store is closed. */
         CompletableFuture<Void> use(OpenStore target, EngineView view, boolean durable);
 
@@ -228,6 +231,11 @@ final class StoreMigration implements Backend.Migration {
         return cause instanceof StorageException failure
                 ? failure
                 : new StorageException("the copy has failed: " + ErrorText.of(cause), cause);
+    }
+
+    @Override
+    public long targetSizeBytes() {
+        return host.sizeBytesWith(target.store());
     }
 
     @Override

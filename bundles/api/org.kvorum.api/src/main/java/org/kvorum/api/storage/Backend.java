@@ -218,6 +218,9 @@ public interface Backend extends AutoCloseable {
          */
         boolean abort(String reason);
 
+        /** Returns the least {@link Backend#sizeBytes} with the target. Only for the point of {@link #cutOver}. */
+        long targetSizeBytes();
+
         /** Returns how many records have been copied. */
         long recordsCopied();
 

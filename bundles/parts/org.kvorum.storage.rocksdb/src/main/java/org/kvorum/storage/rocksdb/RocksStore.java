@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.ScrubResult;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
@@ -171,10 +172,21 @@ final class RocksStore implements Store {
             }
             // After a flush, no record depends on the write-ahead log, which is not verified.
             if (from.isEmpty() && spaceBytes() <= freeBytes.getAsLong()) {
-                database.flush();
+                flushUnlessCorrupt();
             }
             return new FileScrub(database).step(from, bytesMax);
         });
+    }
+
+    /** A flush reads no table file. It only repeats the finding of a compaction, which the scrub must check itself. */
+    private void flushUnlessCorrupt() throws RocksDBException {
+        try {
+            database.flush();
+        } catch (RocksDBException e) {
+            if (!(RocksErrors.of("flush", database.directory(), e) instanceof CorruptStoreException)) {
+                throw e;
+            }
+        }
     }
 
     @Override
