@@ -64,6 +64,7 @@ import org.kvorum.server.runtime.Loops;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.runtime.Watchdog;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.space.QuotaOverflow;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.MemberParts;
@@ -173,6 +174,13 @@ final class MemberAssembly {
                 data.memberId(),
                 machine,
                 state.quota,
+                new QuotaOverflow(
+                        runtime,
+                        machine,
+                        state.quota,
+                        raft.barrier::linearizable,
+                        storage.defragmentation,
+                        state.space::diskFreeBytes),
                 proposer,
                 raft.applied::get,
                 raft.barrier::linearizable,
@@ -398,7 +406,7 @@ final class MemberAssembly {
                 data.backend(),
                 state.machine.store(),
                 data.membership(),
-                state.commandChain(storage.persistence, writes::raiseSpaceAlarm),
+                state.commandChain(storage.persistence, writes::quotaExceeded),
                 runtime.options().skippedEntries(),
                 raft.proposals,
                 effects,

@@ -116,8 +116,8 @@ final class StateAssembly {
     }
 
     /** Returns the executor of committed commands, which also times them. */
-    CommandExecutor commandChain(Persistence persistence, Runnable raiseSpaceAlarm) {
-        var guarded = machine.commandChain(permissions, quota, raiseSpaceAlarm, hub::accessChanged);
+    CommandExecutor commandChain(Persistence persistence, Runnable quotaExceeded) {
+        var guarded = machine.commandChain(permissions, quota, quotaExceeded, hub::accessChanged);
         return new MeteredExecutor(
                 (envelope, index, wanted) -> {
                     persistence.beforeApplying(envelope.command());

@@ -12,6 +12,7 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.state.DatabaseSnapshots;
@@ -67,7 +68,6 @@ final class StorageAssembly {
                 loops,
                 new SnapshotContext(state.membership(), data.files(), snapshotSender, raft.consensus, raft.peers),
                 runtime::fail);
-        var budget = runtime.environment().memory();
         var engineSwitch = new EngineSwitch(
                 backend,
                 data.files(),
@@ -75,9 +75,7 @@ final class StorageAssembly {
                 new EngineRecord(runtime.environment().disk(), options.ownDirectory()),
                 snapshots,
                 raft.applied::get,
-                bytesPerWrite -> state.store().batchBytes(bytesPerWrite)
-                        - state.store().batchBytes(backend.memoryBytesPerWrite())
-                        - Math.max(0, budget.bytes(MemoryBudget.Share.DATA) - budget.dataBytes()),
+                new SwitchLimits(state, runtime.environment().memory(), options),
                 loops,
                 runtime::fail);
         persistence = new Persistence(
@@ -103,6 +101,23 @@ final class StorageAssembly {
 
     void startScrub() {
         scrubber.start(scrubbed);
+    }
+
+    private record SwitchLimits(StateMachine state, MemoryBudget budget, ServerSettings options)
+            implements EngineSwitch.Limits {
+        @Override
+        public long missingHeapBytes(int bytesPerWrite, boolean durable) {
+            var backend = state.backend();
+            return state.store().batchBytes(bytesPerWrite)
+                    - state.store().batchBytes(backend.memoryBytesPerWrite())
+                    + (durable ? 0 : backend.sizeInUseBytes())
+                    - Math.max(0, budget.bytes(MemoryBudget.Share.DATA) - budget.dataBytes());
+        }
+
+        @Override
+        public long quotaBytes() {
+            return options.quotaBytes();
+        }
     }
 
     private record SnapshotContext(

@@ -68,13 +68,18 @@ public record Quota(
                 : heap.shortage() + ", or delete and compact; then disarm the alarm";
     }
 
+    /** Returns whether both limits leave space for this {@link #cost}. */
+    public boolean fits(long cost) {
+        return hasSpace(cost) && heap.hasSpace();
+    }
+
     private boolean hasSpace(long cost) {
         long limit = bytesMax.getAsLong();
         return limit < 0 || backend.sizeBytes() + cost < limit;
     }
 
     /** Estimates the bytes that a command adds to the data; 0 if it adds none. */
-    static long cost(Command command) {
+    public static long cost(Command command) {
         return switch (command) {
             case PutRequest put -> cost(put);
             case TxnRequest txn -> cost(txn);

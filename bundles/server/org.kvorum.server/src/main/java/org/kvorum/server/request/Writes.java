@@ -18,6 +18,7 @@ import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.PutRequest;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.space.QuotaOverflow;
 import org.kvorum.server.state.StateMachine;
 import org.kvorum.support.RequestChecks;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ public final class Writes {
     private final long memberId;
     private final StateMachine state;
     private final Quota quota;
+    private final QuotaOverflow overflow;
     private final Proposer proposer;
     private final LongSupplier appliedIndex;
     private final ValueCopies copies;
@@ -54,6 +56,7 @@ public final class Writes {
             long memberId,
             StateMachine state,
             Quota quota,
+            QuotaOverflow overflow,
             Proposer proposer,
             LongSupplier appliedIndex,
             Supplier<? extends CompletableFuture<?>> catchUp,
@@ -64,6 +67,7 @@ public final class Writes {
         this.memberId = memberId;
         this.state = state;
         this.quota = quota;
+        this.overflow = overflow;
         this.proposer = proposer;
         this.appliedIndex = appliedIndex;
     }
@@ -81,6 +85,12 @@ public final class Writes {
         if (addsMetadata(command) && !hasSpaceForMetadata()) {
             return noSpaceForMetadata();
         }
+        return quota.admits(command)
+                ? proposeAdmitted(command, caller)
+                : overflow.beforeRefusing(Quota.cost(command)).thenCompose(_ -> proposeOrRaiseAlarm(command, caller));
+    }
+
+    private CompletableFuture<ApplyResult> proposeOrRaiseAlarm(Command command, Caller caller) {
         if (!quota.admits(command)) {
             if (!reportShortage()) {
                 return RequestException.failed(ErrorCode.NO_SPACE);
@@ -91,6 +101,10 @@ public final class Writes {
                         throw new RequestException(ErrorCode.NO_SPACE);
                     });
         }
+        return proposeAdmitted(command, caller);
+    }
+
+    private CompletableFuture<ApplyResult> proposeAdmitted(Command command, Caller caller) {
         if (APPLY_LAG_MAX < proposer.consensus().view().commit() - appliedIndex.getAsLong()) {
             return RequestException.failed(ErrorCode.TOO_MANY_REQUESTS);
         }
@@ -161,8 +175,14 @@ public final class Writes {
         return runtime.watchdog().isCorrupt() ? ErrorCode.MEMBER_CORRUPT : null;
     }
 
-    /** Raises the space alarm, which rejects writes on all members. Does not wait for the result. */
-    public void raiseSpaceAlarm() {
+    /**
+     * Raises the space alarm, which rejects writes on all members, unless this member can free space. Does not wait.
+     */
+    public void quotaExceeded() {
+        overflow.applied(this::raiseSpaceAlarm);
+    }
+
+    private void raiseSpaceAlarm() {
         if (reportShortage()) {
             proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
         }

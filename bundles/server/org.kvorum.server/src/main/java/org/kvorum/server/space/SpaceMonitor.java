@@ -79,6 +79,11 @@ public final class SpaceMonitor implements AutoCloseable {
         return status;
     }
 
+    /** Returns the free bytes of the disk; {@link Long#MAX_VALUE} if it does not report them. Blocks. */
+    public long diskFreeBytes() {
+        return disk.freeBytes().orElse(Long.MAX_VALUE);
+    }
+
     /** Stops to measure, and removes the metrics. Thread-safe. */
     @Override
     public void close() {

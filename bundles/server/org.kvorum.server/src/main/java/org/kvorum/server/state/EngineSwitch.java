@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.EngineSwitchException;
@@ -40,13 +39,18 @@ public final class EngineSwitch {
     /** How long the caller waits for the deletion of the old store, which may have readers for a long time. */
     private static final Duration LEAVING_TIMEOUT = Duration.ofSeconds(5);
 
+    /** A switch that makes the database larger must leave this part of its size free below the quota. */
+    private static final int QUOTA_MARGIN_DIVISOR = 20;
+
+    private static final long MIB = 1 << 20;
+
     private final Backend backend;
     private final StateFiles files;
     private final StorageEngines engines;
     private final EngineRecord record;
     private final Snapshots snapshots;
     private final LongSupplier appliedIndex;
-    private final IntToLongFunction missingBytes;
+    private final Limits limits;
     private final StateLoops loops;
     private final Consumer<Throwable> failure;
 
@@ -68,6 +72,15 @@ public final class EngineSwitch {
 
     private volatile boolean closed;
 
+    /** The limits within which the data must stay, or the next write would raise the space alarm. */
+    public interface Limits {
+        /** Returns what the data budget lacks for an engine with this {@link Store#memoryBytesPerWrite}. */
+        long missingHeapBytes(int bytesPerWrite, boolean durable);
+
+        /** Returns the maximum size of the database; negative for no limit. */
+        long quotaBytes();
+    }
+
     private record Made(EngineStores target, Store store) {}
 
     /** A running switch. */
@@ -86,7 +99,6 @@ public final class EngineSwitch {
      * Creates an object without a running switch.
      *
      * @param files the files of the member, which a switch updates
-     * @param missingBytes returns what the data budget lacks for an engine with this {@link Store#memoryBytesPerWrite}
      * @param failure called if it is unknown which engine holds the data
      */
     public EngineSwitch(
@@ -96,7 +108,7 @@ public final class EngineSwitch {
             EngineRecord record,
             Snapshots snapshots,
             LongSupplier appliedIndex,
-            IntToLongFunction missingBytes,
+            Limits limits,
             StateLoops loops,
             Consumer<Throwable> failure) {
         this.backend = backend;
@@ -105,7 +117,7 @@ public final class EngineSwitch {
         this.record = record;
         this.snapshots = snapshots;
         this.appliedIndex = appliedIndex;
-        this.missingBytes = missingBytes;
+        this.limits = limits;
         this.loops = loops;
         this.failure = failure;
     }
@@ -268,7 +280,7 @@ public final class EngineSwitch {
             made = null;
         }
         making = false;
-        long missing = missingBytes.applyAsLong(store.memoryBytesPerWrite());
+        long missing = limits.missingHeapBytes(store.memoryBytesPerWrite(), begun.engine.durable());
         if (isRunning(begun) && 0 < missing) {
             abort("the new engine needs " + missing + " more bytes of heap for the keys; raise -Xmx, or delete keys");
         }
@@ -293,10 +305,22 @@ public final class EngineSwitch {
     private void cutOver(Run begun, EngineStores target, Backend.Migration migration) {
         var old = files.stores();
         var switched = migration.cutOver(() -> {
+            requireQuota(migration.targetSizeBytes());
             record.write(begun.engine.name());
             files.use(target);
         });
         then(switched, begun, target, () -> switched(begun, old, migration));
+    }
+
+    /** The size in etcd's format depends on how the records fill its pages, so only the copy shows it. */
+    private void requireQuota(long sizeBytes) {
+        long quota = limits.quotaBytes();
+        long needed = sizeBytes + sizeBytes / QUOTA_MARGIN_DIVISOR;
+        if (0 <= quota && quota < needed && backend.sizeBytes() < sizeBytes) {
+            throw new StorageException("the database has " + sizeBytes + " bytes in the new engine, and the quota is "
+                    + quota + "; raise --quota-backend-bytes to at least " + Math.ceilDiv(needed, MIB) * MIB
+                    + ", or delete and compact");
+        }
     }
 
     private void switched(Run begun, EngineStores old, Backend.Migration migration) {

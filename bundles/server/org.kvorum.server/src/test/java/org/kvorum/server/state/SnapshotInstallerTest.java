@@ -439,7 +439,17 @@ class SnapshotInstallerTest {
                     new EngineRecord(environment.disk(), directory),
                     snapshots(backend, files),
                     backend::consistentIndex,
-                    bytesPerWrite -> 0,
+                    new EngineSwitch.Limits() {
+                        @Override
+                        public long missingHeapBytes(int bytesPerWrite, boolean durable) {
+                            return 0;
+                        }
+
+                        @Override
+                        public long quotaBytes() {
+                            return -1;
+                        }
+                    },
                     new StateLoops(applyLoop, background),
                     failed::complete);
         }
