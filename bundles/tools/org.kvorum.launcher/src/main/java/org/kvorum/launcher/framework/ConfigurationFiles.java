@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.kvorum.text.FileFailure;
 import org.osgi.framework.BundleContext;
@@ -76,6 +77,12 @@ final class ConfigurationFiles {
         unreadable = false;
         listed = found;
         return true;
+    }
+
+    /** Returns whether the directory has a file for a configuration of this factory. */
+    boolean hasFileOf(String factoryPid) {
+        var names = directory.toFile().list();
+        return names != null && Stream.of(names).anyMatch(name -> name.startsWith(factoryPid) && name.matches(pattern));
     }
 
     /** Without its file, a singleton would start as an ordinary component. */

@@ -41,6 +41,9 @@ import org.slf4j.MarkerFactory;
 public final class OsgiContainer {
     private static final Logger LOG = LoggerFactory.getLogger(OsgiContainer.class);
 
+    /** The bundle that starts the members. */
+    private static final String SERVER = "org.kvorum.server";
+
     /** Ten seconds together, and more if the machine is busy. */
     private static final long ENGINE_POLLS = 200, ENGINE_POLL_NANOS = 50_000_000;
 
@@ -164,7 +167,7 @@ public final class OsgiContainer {
         var context = framework.getBundleContext();
         context.registerService(
                 IntConsumer.class, this::exit, FrameworkUtil.asDictionary(Map.of("kvorum.exit", "true")));
-        Readiness.watch(context, () -> {
+        Readiness.watch(context, config.get(Setting.NAME), () -> {
             ready.set(true);
             listener.beforePlatform(context);
             if (listener.waitsForPlatform()) {
@@ -197,11 +200,13 @@ public final class OsgiContainer {
                         + refused.get(0).jar() + ": " + refused.get(0).reason());
             }
         }
-        for (var bundle : bundles) {
-            if (bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT) {
-                bundle.start(Bundle.START_TRANSIENT);
-            }
+        if (platform.mayChangeSettings()) {
+            startAll(bundles.stream()
+                    .filter(bundle -> !SERVER.equals(bundle.getSymbolicName()))
+                    .toList());
+            platform.applySettings(context, jar -> location(jar, connector));
         }
+        startAll(bundles);
         LOG.debug("bundles started");
         if (!failPoints) {
             plugins.start(context);
@@ -214,6 +219,14 @@ public final class OsgiContainer {
         collectStartupGarbage();
 
         return framework;
+    }
+
+    private static void startAll(List<Bundle> bundles) throws BundleException {
+        for (var bundle : bundles) {
+            if (bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT) {
+                bundle.start(Bundle.START_TRANSIENT);
+            }
+        }
     }
 
     private boolean backsUp() {

@@ -280,16 +280,41 @@ final class Platform {
 
     /** Starts the bundles that a plugin needs, and returns when Configuration Admin has all configurations. */
     void prepareFor(Bundle plugin, BundleContext context, Function<Path, String> location) {
-        var changed = files.changed();
         startIfNeededBy(plugin, context, location);
-        var stored = configurationStore().toFile().list();
-        if (!done && (!changed.isEmpty() || (stored != null && stored.length > 0))) {
-            // These two need no member, which may be waiting for this plugin.
-            install(context, location).stream()
-                    .filter(bundle -> CONFIGURATION.contains(String.valueOf(bundle.getSymbolicName())))
-                    .forEach(this::startBundle);
+        loadConfigurations(context, location);
+    }
+
+    private void loadConfigurations(BundleContext context, Function<Path, String> location) {
+        var changed = files.changed();
+        if (!done && (!changed.isEmpty() || hasStoredConfigurations())) {
+            // These two need no member, which may be waiting for a plugin.
+            startOnly(CONFIGURATION, context, location);
         }
         ConfigurationFiles.apply(changed, context);
+    }
+
+    private boolean hasStoredConfigurations() {
+        var stored = configurationStore().toFile().list();
+        return stored != null && stored.length > 0;
+    }
+
+    private void startOnly(List<String> names, BundleContext context, Function<Path, String> location) {
+        install(context, location).stream()
+                .filter(bundle -> names.contains(String.valueOf(bundle.getSymbolicName())))
+                .forEach(this::startBundle);
+    }
+
+    /** Returns whether a configuration may change the settings of the member. Loads no class of the platform. */
+    boolean mayChangeSettings() {
+        return hasStoredConfigurations() || (watched && files.hasFileOf(StoredSettings.FACTORY_PID));
+    }
+
+    /** Returns when the member has the settings of its configuration. Call this before the member can start. */
+    void applySettings(BundleContext context, Function<Path, String> location) {
+        var _ = listConfigurations();
+        loadConfigurations(context, location);
+        startOnly(List.of("org.kvorum.configadmin"), context, location);
+        StoredSettings.apply(settings.get(Setting.NAME), context);
     }
 
     /** Starts the bundles if a plugin imports one of their packages, or lacks a package that they may have. */

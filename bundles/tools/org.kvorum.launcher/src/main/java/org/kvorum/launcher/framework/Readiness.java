@@ -3,7 +3,9 @@ package org.kvorum.launcher.framework;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.support.FilterValue;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Filter;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
@@ -16,28 +18,31 @@ public final class Readiness extends ServiceTracker<Object, Object> {
     private final Runnable action;
     private final AtomicBoolean notified = new AtomicBoolean();
 
-    private Readiness(BundleContext context, Runnable action) {
-        super(context, MARK, null);
+    private Readiness(BundleContext context, String member, Runnable action) {
+        super(context, filter(context, member), null);
         this.action = action;
     }
 
-    /** Runs an action once, on its own thread, when the first member listens for clients. */
-    static void watch(BundleContext context, Runnable action) {
+    /** Runs an action once, on its own thread, when the member listens for clients. */
+    static void watch(BundleContext context, String member, Runnable action) {
         // all services: otherwise the framework hides those whose class is not the launcher's
-        new Readiness(context, action).open(true);
+        new Readiness(context, member, action).open(true);
     }
 
     /** Waits until a member listens for clients. */
     public static void await(BundleContext context, String member) throws InterruptedException {
+        var tracker = new ServiceTracker<>(context, filter(context, member), null);
+        tracker.open();
+        tracker.waitForService(0);
+        tracker.close();
+    }
+
+    private static Filter filter(BundleContext context, String member) {
         try {
-            var filter =
-                    context.createFilter("(&(objectClass=" + MARK + ")(" + KvorumMember.NAME + "=" + member + "))");
-            var tracker = new ServiceTracker<>(context, filter, null);
-            tracker.open();
-            tracker.waitForService(0);
-            tracker.close();
+            return context.createFilter(
+                    "(&(objectClass=" + MARK + ")(" + KvorumMember.NAME + "=" + FilterValue.of(member) + "))");
         } catch (InvalidSyntaxException e) {
-            throw new IllegalArgumentException("not a simple name: " + member, e);
+            throw new AssertionError("the name is escaped", e);
         }
     }
 
