@@ -36,12 +36,6 @@ final class LogReader implements Closeable {
     private static final int RESUMED_WINDOW_BYTES = 32 << 10;
     private static final byte[] ZEROS = new byte[4096];
 
-    /**
-     * After a window of zeros, only one sector is read at this distance. Reading all of the unused rest of a segment
-     * would delay each start by up to 130 ms.
-     */
-    private static final int PROBE_BYTES = 256 << 10;
-
     private final Disk disk;
     private final Path directory;
     private final List<SegmentName> segments;
@@ -214,9 +208,6 @@ final class LogReader implements Closeable {
      */
     private long firstNonZero(DiskFile in, long from) throws IOException {
         for (long at = from; at < fileBytes; at += ZEROS.length) {
-            if (at - from == WINDOW_BYTES && samplesAreZero(in, at)) {
-                break;
-            }
             int length = (int) Math.min(ZEROS.length, fileBytes - at);
             int place = fill(in, at, length);
             int other = Arrays.mismatch(window, place, place + length, ZEROS, 0, length);
@@ -225,19 +216,6 @@ final class LogReader implements Closeable {
             }
         }
         return fileBytes;
-    }
-
-    /**
-     * Reads sectors from the end of the file back to the position. In the other direction, the system would read ahead
-     * all that lies between them.
-     */
-    private boolean samplesAreZero(DiskFile in, long from) throws IOException {
-        for (long at = fileBytes - Frame.SECTOR_BYTES; at >= from; at -= PROBE_BYTES) {
-            if (!isZero(in, at, at + Frame.SECTOR_BYTES)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** Returns the exception for a record that is complete but invalid. */

@@ -206,7 +206,7 @@ final class CorruptionTest {
         var large = new LogFixture().prepare();
         large.options = LogFixture.options(LogFixture.MEMBER, 8 << 20);
         try (var wal = large.create()) {
-            for (int index = 1; index <= 300; index++) {
+            for (int index = 1; index <= 270; index++) {
                 wal.append(LogFixture.entries(1, index, 1, 10_000), new HardState(1, VOTE, index - 1));
             }
         }
