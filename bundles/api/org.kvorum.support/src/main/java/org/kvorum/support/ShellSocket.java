@@ -12,13 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
 
 /**
@@ -31,10 +29,6 @@ public final class ShellSocket {
 
     /** The longest address that Linux and macOS accept. */
     private static final int ADDRESS_BYTES_MAX = 103;
-
-    private static final int OTHERS_WRITE = 0x02;
-    private static final int GROUP_OR_OTHERS_SEARCH = 0x09;
-    private static final int STICKY = 0x200;
 
     private ShellSocket() {}
 
@@ -53,15 +47,15 @@ public final class ShellSocket {
             throw new IOException("cannot protect " + socket + " without POSIX permissions; do not use --shell-socket");
         }
         var directory = Objects.requireNonNull(socket.getParent());
-        if (Files.isSymbolicLink(directory) && PortableFiles.isForeign(directory)) {
+        if (Files.isSymbolicLink(directory) && TrustedPaths.isForeign(directory)) {
             Files.delete(directory);
         }
         Files.createDirectories(directory, PortableFiles.privateDirectory(socket));
-        if (!Files.isSymbolicLink(directory) && !PortableFiles.isForeign(directory)) {
+        if (!Files.isSymbolicLink(directory) && !TrustedPaths.isForeign(directory)) {
             Files.getFileAttributeView(directory, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setPermissions(PosixFilePermissions.fromString("rwx------"));
         }
-        if (Files.exists(socket) && !PortableFiles.isForeign(socket) && isListening(socket)) {
+        if (Files.exists(socket) && !TrustedPaths.isForeign(socket) && isListening(socket)) {
             throw new IOException("another process listens on " + socket);
         }
         Files.deleteIfExists(socket);
@@ -89,7 +83,7 @@ public final class ShellSocket {
     /** Returns whether the client of an accepted connection is root or the user of this process. */
     public static boolean admits(SocketChannel connection) throws IOException {
         var client = peer(connection);
-        return client.isEmpty() || PortableFiles.isRootOrThisUser(client.get());
+        return client.isEmpty() || TrustedPaths.isRootOrThisUser(client.get());
     }
 
     /**
@@ -103,8 +97,8 @@ public final class ShellSocket {
         try {
             var server = peer(connection);
             if (server.isPresent()
-                    && !PortableFiles.isRootOrThisUser(server.get())
-                    && !isAssigned(dataDirectory.toAbsolutePath(), server.get())) {
+                    && !TrustedPaths.isRootOrThisUser(server.get())
+                    && !TrustedPaths.isAssignedTo(dataDirectory, server.get())) {
                 throw new UntrustedException(server.get().getName());
             }
             return connection;
@@ -122,33 +116,6 @@ public final class ShellSocket {
             super("the user " + user + " listens there, but does not own the data directory, or any user could have"
                     + " created it; if the member runs as " + user + ", run this as that user");
         }
-    }
-
-    /** Returns whether a data directory was given to a user or to a group, so that not just anybody can have put it. */
-    private static boolean isAssigned(Path data, UserPrincipal user) throws IOException {
-        var real = data.toRealPath();
-        for (var path : List.of(data, real)) {
-            for (var entry = path; entry.getParent() != null; entry = entry.getParent()) {
-                int parent = (Integer) Files.getAttribute(entry.getParent(), "unix:mode");
-                if ((parent & OTHERS_WRITE) != 0 && ((parent & STICKY) == 0 || PortableFiles.isForeign(entry))) {
-                    return false;
-                }
-            }
-        }
-        for (var parent = real.getParent(); parent != null; parent = parent.getParent()) {
-            // Only root can have given it to a user, as systemd does for DynamicUser, with other IDs inside the unit.
-            if (((Integer) Files.getAttribute(parent, "unix:mode") & GROUP_OR_OTHERS_SEARCH) == 0
-                    && Files.getAttribute(parent, "unix:uid").equals(0)) {
-                return true;
-            }
-        }
-        var directory = Files.readAttributes(real, PosixFileAttributes.class);
-        var member = Files.readAttributes(real.resolve("member"), PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        return directory.owner().equals(user)
-                || (directory.permissions().contains(PosixFilePermission.GROUP_WRITE)
-                        && !directory.permissions().contains(PosixFilePermission.OTHERS_WRITE)
-                        && member.group().equals(directory.group())
-                        && member.owner().equals(user));
     }
 
     /**

@@ -4,15 +4,12 @@ package org.kvorum.text;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 
 /** The file operations that differ between POSIX systems and Windows. */
 public final class PortableFiles {
@@ -36,32 +33,6 @@ public final class PortableFiles {
     private static FileAttribute<?>[] mode(Path path, String permissions) {
         var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
         return isPosix(path) ? new FileAttribute<?>[] {mode} : new FileAttribute<?>[0];
-    }
-
-    /** Returns whether a user of a POSIX system is root, or the user of this process. */
-    public static boolean isRootOrThisUser(UserPrincipal user) throws IOException {
-        // The user of a container often has no name.
-        var process = Path.of("/proc/self");
-        boolean isThisUser = Files.exists(process)
-                ? user.equals(Files.getOwner(process))
-                : ProcessHandle.current()
-                        .info()
-                        .user()
-                        .filter(user.getName()::equals)
-                        .isPresent();
-        return isThisUser
-                || user.equals(
-                        FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName("0"));
-    }
-
-    /** Returns whether neither root nor the user of this process owns a file. It does not follow a symbolic link. */
-    public static boolean isForeign(Path path) throws IOException {
-        return isPosix(path) && !isRootOrThisUser(Files.getOwner(path, LinkOption.NOFOLLOW_LINKS));
-    }
-
-    /** Returns whether a symbolic link leads to a file or directory of the link's owner. */
-    public static boolean leadsToItsOwner(Path link) throws IOException {
-        return Files.exists(link) && Files.getOwner(link).equals(Files.getOwner(link, LinkOption.NOFOLLOW_LINKS));
     }
 
     /**

@@ -26,12 +26,13 @@ import org.kvorum.launcher.framework.OsgiContainer;
 import org.kvorum.launcher.framework.StopSignal;
 import org.kvorum.launcher.plugins.Plugins;
 import org.kvorum.launcher.trust.OpenDataDirectory;
-import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.launcher.warmup.TrainingRun;
+import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.sockets.NetworkDefaults;
 import org.kvorum.sockets.ServiceManager;
 import org.kvorum.support.DataFormat;
+import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.ErrorText;
 import org.osgi.framework.BundleException;
 import org.slf4j.LoggerFactory;
@@ -208,8 +209,7 @@ public final class Main {
             var home = home();
             boolean isolated = config.get(Setting.ISOLATE_BUNDLES) || Boolean.getBoolean("kvorum.isolated");
             var trust = new TrustedPaths(home);
-            OpenDataDirectory.protect(config, trust);
-            refuseNewerFormat(new DataFormat(config.ownDirectory()));
+            prepareDataDirectory(config, trust);
             // a training run must not load the operator's plugins
             var plugins =
                     listener instanceof TrainingRun ? new Plugins(List.of(), trust) : Plugins.of(home, config, trust);
@@ -241,8 +241,21 @@ public final class Main {
         }
     }
 
-    /** The framework may write its cache into the data directory before the member starts. */
-    private static void refuseNewerFormat(DataFormat format) {
+    /** Checks before it changes anything. The framework may write its cache there before the member starts. */
+    private static void prepareDataDirectory(MemberSettings config, TrustedPaths trust) {
+        try {
+            var directory = OpenDataDirectory.inspect(config, trust);
+            var format = new DataFormat(config.ownDirectory());
+            if (!directory.isPlanted(format.path())) {
+                requireSupported(format);
+            }
+            directory.protect();
+        } catch (IOException e) {
+            refuse("cannot open the data directory", ErrorText.of(e));
+        }
+    }
+
+    private static void requireSupported(DataFormat format) {
         try {
             format.requireSupported(Files.readString(format.path()));
         } catch (UnsupportedFormatException e) {

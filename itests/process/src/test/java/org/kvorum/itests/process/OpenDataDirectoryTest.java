@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +166,66 @@ class OpenDataDirectoryTest {
             assertThat(directory.resolve("data/member/snap/db")).isSymbolicLink();
             assertThat(directory.resolve("data/member/kvorum")).isSymbolicLink();
         }
+    }
+
+    /** As after a {@code chown} that has left out the link. */
+    @Test
+    void aLinkOfAnEarlierAccountIsRefusedWithItsRepair() throws Exception {
+        run(directory, """
+                cp -r %s data && mv data/member/kvorum disk && ln -s "$PWD/disk" data/member/kvorum
+                chown -R 4002 data disk && chown -h 4003 data/member/kvorum
+                """.formatted(template.resolve("data")));
+        var repair = "chown -h root " + directory.resolve("data/member/kvorum");
+
+        assertRefusedWithoutChanges(4002, repair);
+
+        run(directory, repair);
+        try (var member = member(directory, 4002)) {
+            member.start();
+            try (var shell = new ShellClient(directory.resolve("data"))) {
+                shell.await("get k", "k\nv\n"::equals);
+            }
+        }
+    }
+
+    @Test
+    void anOpenDirectoryInANewerFormatIsNotChanged() throws Exception {
+        run(directory, """
+                cp -r %s data && chmod 777 data data/member/kvorum && echo 2 >data/member/kvorum/format
+                attacker 'ln -s /nowhere data/member/kvorum/times.tmp'
+                """.formatted(template.resolve("data")));
+
+        assertRefusedWithoutChanges(0, "format");
+    }
+
+    private void assertRefusedWithoutChanges(int user, String reason) throws Exception {
+        var listing = "find data -printf '%p %m %s %T@\\n' | sort";
+        var before = run(directory, listing);
+        try (var member = member(directory, user)) {
+            member.spawn();
+
+            assertThat(member.awaitEnd(Duration.ofMinutes(5))).isNotZero();
+            assertThat(member.log()).anyMatch(line -> line.contains("\"fatal\"") && line.contains(reason));
+        }
+        assertThat(run(directory, listing)).isEqualTo(before);
+    }
+
+    @Test
+    void aDirectoryThatIsReplacedByALinkRedirectsNoWrite() throws Exception {
+        run(directory, "mkdir victim && echo secret >victim/times && chmod 1777 . && attacker 'mkdir -p data/member'");
+        var listing = "find victim -printf '%p %m %s %T@\\n' | sort";
+        var before = run(directory, listing);
+        try (var member = member(directory, 0)) {
+            member.start();
+            try (var shell = new ShellClient(directory.resolve("data"))) {
+                shell.await("put k v", "OK\n"::equals);
+            }
+            run(directory, "attacker 'cd data/member && mv kvorum moved && ln -s ../../victim kvorum'");
+            // It saves the times of its revisions when it stops.
+            member.terminate();
+        }
+
+        assertThat(run(directory, listing)).isEqualTo(before);
     }
 
     /** As in a pod with {@code fsGroup} and two volumes, whose uid has changed. */

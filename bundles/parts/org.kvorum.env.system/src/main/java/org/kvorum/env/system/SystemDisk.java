@@ -27,6 +27,8 @@ import java.util.Set;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
+import org.kvorum.support.trust.GuardedFiles;
+import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +115,7 @@ final class SystemDisk implements Disk {
     public void createDirectories(Path directory) throws IOException {
         // The JDK's own check would reject a symbolic link to a directory.
         if (!isDirectory(directory)) {
-            Files.createDirectories(directory, PortableFiles.privateDirectory(directory));
+            GuardedFiles.createDirectories(directory);
         }
     }
 
@@ -144,7 +146,7 @@ final class SystemDisk implements Disk {
             moved = names.remove(name(from));
             names.keySet().removeIf(path -> path.startsWith(name(from)) || path.equals(name(to)));
         }
-        PortableFiles.rename(from, to);
+        GuardedFiles.rename(from, to);
         synchronized (locks) {
             if (locks.containsKey(moved)) {
                 names.put(name(to), moved);
@@ -157,7 +159,7 @@ final class SystemDisk implements Disk {
         synchronized (locks) {
             names.remove(name(path));
         }
-        Files.deleteIfExists(path);
+        GuardedFiles.delete(path);
     }
 
     private static Path name(Path path) {
@@ -342,12 +344,8 @@ final class SystemDisk implements Disk {
         }
         if (Files.isSymbolicLink(file)) {
             if ((file.endsWith("db") || file.toString().endsWith(".wal")) && !Files.notExists(file)) {
-                if (!PortableFiles.leadsToItsOwner(file)) {
-                    throw new FileSystemException(
-                            file.toString(),
-                            null,
-                            "it is another user's symbolic link to a file of a different owner; if its target is"
-                                    + " correct, run: chown -h root " + file);
+                if (!TrustedPaths.leadsToItsOwner(file)) {
+                    throw TrustedPaths.refusalOf(file);
                 }
                 return open(file, options);
             }
@@ -355,7 +353,7 @@ final class SystemDisk implements Disk {
                     .addKeyValue("path", file.toString())
                     .addKeyValue("target", Files.readSymbolicLink(file).toString())
                     .log("removing a symbolic link of another user");
-            Files.delete(file);
+            GuardedFiles.delete(file);
         }
         return open(file, options, StandardOpenOption.CREATE, LinkOption.NOFOLLOW_LINKS);
     }
@@ -363,13 +361,13 @@ final class SystemDisk implements Disk {
     /** Reads the type and the owner at once, because another user may replace the file at any time. */
     private static boolean isOwnLink(Path file) throws IOException {
         var link = Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        return link.isSymbolicLink() && PortableFiles.isRootOrThisUser(link.owner());
+        return link.isSymbolicLink() && TrustedPaths.isRootOrThisUser(link.owner());
     }
 
     private static FileChannel open(Path file, Set<OpenOption> options, OpenOption... more) throws IOException {
         Set<OpenOption> all = new HashSet<>(options);
         all.addAll(List.of(more));
-        return FileChannel.open(file, all, PortableFiles.privateFile(file));
+        return GuardedFiles.open(file, all);
     }
 
     /** The JDK reports a path below a regular file as missing. Here it is an error, as in the other calls. */

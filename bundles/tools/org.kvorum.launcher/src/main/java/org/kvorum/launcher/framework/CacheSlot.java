@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.launcher.trust.TrustedPaths;
+import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +92,7 @@ final class CacheSlot implements AutoCloseable {
 
     private static @Nullable CacheSlot acquireOutsideOfData(
             Path temporary, Path name, String reason, TrustedPaths trust) throws IOException {
-        var slot = isVolume(temporary) ? acquireShared(temporary, name) : null;
+        var slot = TrustedPaths.isVolume(temporary) ? acquireShared(temporary, name) : null;
         if (slot != null) {
             return slot;
         }
@@ -108,13 +108,6 @@ final class CacheSlot implements AutoCloseable {
         return slot;
     }
 
-    /** An {@code emptyDir} of Kubernetes has no sticky bit, but only the containers that mount it can reach it. */
-    private static boolean isVolume(Path directory) throws IOException {
-        return Files.isDirectory(directory)
-                && !Files.getAttribute(directory, "unix:dev")
-                        .equals(Files.getAttribute(directory.resolve(".."), "unix:dev"));
-    }
-
     /** These volumes outlast a container, so a restart after a kill must not leave a new directory in them. */
     private static @Nullable CacheSlot acquireShared(Path parent, Path name) throws IOException {
         var own = parent.resolve("kvorum-" + System.getProperty("user.name") + "-" + name.getFileName());
@@ -123,7 +116,7 @@ final class CacheSlot implements AutoCloseable {
         } catch (IOException readOnlyOrTaken) {
             return acquireTemporary(parent);
         }
-        return PortableFiles.isForeign(own) || Files.isSymbolicLink(own) ? acquireTemporary(parent) : acquire(own);
+        return TrustedPaths.isForeign(own) || Files.isSymbolicLink(own) ? acquireTemporary(parent) : acquire(own);
     }
 
     private static @Nullable CacheSlot acquireTemporary(Path parent) throws IOException {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.launcher.trust.TrustedPaths;
+import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.ErrorText;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;

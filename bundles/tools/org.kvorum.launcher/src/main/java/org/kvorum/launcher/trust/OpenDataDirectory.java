@@ -3,47 +3,104 @@ package org.kvorum.launcher.trust;
 
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SecureDirectoryStream;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.UserPrincipal;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
+import org.kvorum.support.trust.FileEntry;
+import org.kvorum.support.trust.GuardedFiles;
+import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits what other users can do with a data directory that is open to them. It never prevents a start. */
+/**
+ * Limits what other users can do with a data directory that is open to them. Finding out changes nothing, so that a
+ * member that refuses to start leaves the directory as it was.
+ */
 public final class OpenDataDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(OpenDataDirectory.class);
 
-    private static final int OTHERS_WRITE = 0x02;
-    private static final int STICKY = 0x200;
-    private static final int PERMISSIONS = 0xfff;
+    /** The files in {@code member/kvorum} that the member replaces by itself, without following a link. */
+    private static final Pattern REPLACED = Pattern.compile(".*\\.(tmp|hint)|lock|shell|cache-.*");
 
-    private OpenDataDirectory() {}
+    private final Path data;
+    private final TrustedPaths trust;
+
+    /** The links of other users in a directory that no member has used. They cannot lead to its data. */
+    private final List<Path> planted = new ArrayList<>();
+
+    private OpenDataDirectory(Path data, TrustedPaths trust) {
+        this.data = data;
+        this.trust = trust;
+    }
+
+    /**
+     * Looks for links through which other users could choose the files that a storage engine writes.
+     *
+     * @throws FileSystemException if such a link may also be an operator's link to data
+     */
+    public static OpenDataDirectory inspect(MemberSettings settings, TrustedPaths trust) throws FileSystemException {
+        var found = new OpenDataDirectory(settings.dataDirectory().toAbsolutePath(), trust.forData());
+        var own = settings.ownDirectory().toAbsolutePath();
+        var links = new ArrayList<Path>();
+        if (PortableFiles.isPosix(own)) {
+            found.findLinks(own, true, links);
+        }
+        // The WAL may be on a disk that is not mounted yet, or lost.
+        boolean unused = settings.get(Setting.WAL_DIR).isEmpty()
+                && Files.notExists(own.resolveSibling("wal"), LinkOption.NOFOLLOW_LINKS)
+                && !Files.isRegularFile(own.resolve("engine"), LinkOption.NOFOLLOW_LINKS);
+        for (var link : links) {
+            if (unused && !link.equals(own)) {
+                found.planted.add(link);
+            } else if (!REPLACED.matcher(own.relativize(link).toString()).matches() || !own.equals(link.getParent())) {
+                throw TrustedPaths.refusalOf(link);
+            }
+        }
+        return found;
+    }
+
+    private void findLinks(Path path, boolean follow, List<Path> links) {
+        try {
+            if (Files.isSymbolicLink(path) && !trust.mayFollow(path, data)) {
+                links.add(path);
+            } else if (follow ? Files.isDirectory(path) : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                try (var children = Files.newDirectoryStream(path)) {
+                    children.forEach(child -> findLinks(child, false, links));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.atDebug().setCause(e).log("cannot check the data directory for symbolic links");
+        }
+    }
+
+    /** Returns whether {@link #protect} removes this file. */
+    public boolean isPlanted(Path file) {
+        return planted.contains(file.toAbsolutePath());
+    }
 
     /** Call this before the member opens its files. */
-    public static void protect(MemberSettings settings, TrustedPaths trust) {
-        var data = settings.dataDirectory();
-        if (!PortableFiles.isPosix(data) || !Files.isDirectory(data)) {
-            return;
+    public void protect() throws IOException {
+        for (var link : planted) {
+            LOG.atWarn()
+                    .addKeyValue("path", link)
+                    .addKeyValue("target", Files.readSymbolicLink(link))
+                    .log("removing a symbolic link of another user");
+            GuardedFiles.delete(link);
         }
-        var rule = trust.forData();
-        UserPrincipal owner = null;
         try {
-            var real = data.toRealPath();
-            boolean isAssigned = rule.whyUnsafe(real.resolve("..").normalize()).isEmpty()
-                    && rule.whyUnsafe(data.toAbsolutePath().resolve("..").normalize())
-                            .isEmpty();
-            owner = isAssigned ? Files.getOwner(real) : null;
-            close(real, rule);
+            if (PortableFiles.isPosix(data) && Files.isDirectory(data)) {
+                close(data.toRealPath());
+            }
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("cannot change the permissions of the data directory");
         }
-        removeLinks(settings.ownDirectory().toAbsolutePath(), true, owner, rule);
     }
 
     /** Returns how to make the stored configurations trusted. */
@@ -60,71 +117,28 @@ public final class OpenDataDirectory {
     }
 
     /** Keeps other users from renaming {@code member}. A sticky directory does that itself, and may be {@code /tmp}. */
-    private static void close(Path data, TrustedPaths trust) throws IOException {
-        int mode = (Integer) Files.getAttribute(data, "unix:mode") & PERMISSIONS;
-        if ((mode & (OTHERS_WRITE | STICKY)) != OTHERS_WRITE
-                || trust.whyUnsafeForNewFiles(data.resolveSibling(".")).isPresent()
-                || PortableFiles.isForeign(data)) {
+    private void close(Path real) throws IOException {
+        var entry = FileEntry.of(real);
+        if (!entry.isOpenToAll()
+                || trust.whyUnsafeForNewFiles(real.resolveSibling(".")).isPresent()
+                || TrustedPaths.isForeign(real)
+                || hasForeignMember(real)) {
             return;
         }
-        Files.setAttribute(data, "unix:mode", mode & ~OTHERS_WRITE);
-        var member = data.resolve("member");
-        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)
-                && PortableFiles.isForeign(member)
-                && Files.getAttribute(member, "unix:gid", LinkOption.NOFOLLOW_LINKS)
-                        .equals(Files.getAttribute(data, "unix:gid"))) {
-            // Any user may have created it, and inherited the group. It must not pass for a file of that group now.
-            Files.setAttribute(data, "unix:mode", mode);
+        Files.setAttribute(real, "unix:mode", entry.closedPermissions());
+        if (hasForeignMember(real)) {
+            // It was replaced just now.
+            Files.setAttribute(real, "unix:mode", entry.mode());
         } else {
             LOG.atWarn()
-                    .addKeyValue("data-dir", data)
+                    .addKeyValue("data-dir", real)
                     .log("removed the write permission of other users from the data directory (chmod o-w)");
         }
     }
 
-    /**
-     * Storage engines follow the links in their directories, so other users could choose the files that they write.
-     *
-     * @param owner the user who was given the data directory, and whose links may lead to a disk that is not mounted
-     *     yet; {@code null} if any user could have created it
-     */
-    private static void removeLinks(Path path, boolean follow, @Nullable UserPrincipal owner, TrustedPaths trust) {
-        try {
-            if (Files.isSymbolicLink(path)
-                    && PortableFiles.isForeign(path)
-                    && !PortableFiles.leadsToItsOwner(path)
-                    && !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)
-                    && trust.whyUnsafe(path).isPresent()) {
-                remove(path);
-            } else if (follow ? Files.isDirectory(path) : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                try (var children = Files.newDirectoryStream(path)) {
-                    children.forEach(child -> removeLinks(child, false, owner, trust));
-                }
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            LOG.atDebug().setCause(e).log("cannot check the data directory for symbolic links");
-        }
-    }
-
-    /** Checks and deletes the link in the open directory, because its path could meanwhile lead to any other. */
-    private static void remove(Path link) throws IOException {
-        var target = Files.readSymbolicLink(link);
-        try (var directory = Files.newDirectoryStream(link.resolveSibling("."))) {
-            if (directory instanceof SecureDirectoryStream<Path> secure) {
-                var found = secure.getFileAttributeView(
-                                link.getFileName(), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                        .readAttributes();
-                if (!found.isSymbolicLink() || PortableFiles.isRootOrThisUser(found.owner())) {
-                    return;
-                }
-                secure.deleteFile(link.getFileName());
-            } else {
-                Files.delete(link);
-            }
-        }
-        LOG.atWarn()
-                .addKeyValue("path", link)
-                .addKeyValue("target", target)
-                .log("removing a symbolic link of another user");
+    /** Any user may have created it. In a closed directory, it would pass for one that was given to its owner. */
+    private static boolean hasForeignMember(Path real) throws IOException {
+        var member = real.resolve("member");
+        return Files.exists(member, LinkOption.NOFOLLOW_LINKS) && TrustedPaths.isForeign(member);
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rule for paths from which code and settings may be loaded. */
+/** What the launcher does about a data directory that other users can change. */
 @NullMarked
 package org.kvorum.launcher.trust;
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.launcher.trust.TrustedPaths;
+import org.kvorum.support.trust.TrustedPaths;
 
 class CacheSlotTest {
     private static final Path HOME = Path.of("/opt/kvorum");

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.support.trust.TrustedPaths;
 
 /** A file in place of the directory makes the listing fail, also for root. */
 class PlatformTest {
