@@ -132,7 +132,7 @@ final class Authorization {
             if (then == null
                     || (allowed && disabledAt.contains(revision))
                     || (enabledAt.contains(revision)
-                            && then.allow(sent.caller().username(), sent.request()) == allowed)) {
+                            && then.allow(sent.caller().username(), sent.request(), !allowed) == allowed)) {
                 return true;
             }
         }

@@ -35,31 +35,33 @@ record Rights(Map<String, List<String>> users, Map<String, List<KeyPermission>> 
                                 TreeMap::new)));
     }
 
-    boolean allow(String user, Request request) {
+    /** With {@code certainly}, an inverted range is not allowed if etcd's search may miss its permission. */
+    boolean allow(String user, Request request, boolean certainly) {
         if (request instanceof Request.Range range) {
-            return allow(user, range.range(), KeyPermission.READ);
+            return allow(user, range.range(), KeyPermission.READ, certainly);
         }
         if (request instanceof Request.Put put) {
-            return allowWrite(user, KeyRange.single(put.key()), put.prevKv());
+            return allowWrite(user, KeyRange.single(put.key()), put.prevKv(), certainly);
         }
         if (request instanceof Request.Delete delete) {
-            return allowWrite(user, delete.range(), delete.prevKv());
+            return allowWrite(user, delete.range(), delete.prevKv(), certainly);
         }
         var txn = (Request.Txn) request;
-        return txn.compares().stream().allMatch(compare -> allow(user, compare.range(), KeyPermission.READ))
-                && txn.success().stream().allMatch(part -> allow(user, part))
-                && txn.failure().stream().allMatch(part -> allow(user, part));
+        return txn.compares().stream().allMatch(compare -> allow(user, compare.range(), KeyPermission.READ, certainly))
+                && txn.success().stream().allMatch(part -> allow(user, part, certainly))
+                && txn.failure().stream().allMatch(part -> allow(user, part, certainly));
     }
 
-    private boolean allowWrite(String user, KeyRange keys, boolean previous) {
-        return allow(user, keys, KeyPermission.WRITE) && (!previous || allow(user, keys, KeyPermission.READ));
+    private boolean allowWrite(String user, KeyRange keys, boolean previous, boolean certainly) {
+        return allow(user, keys, KeyPermission.WRITE, certainly)
+                && (!previous || allow(user, keys, KeyPermission.READ, certainly));
     }
 
     /**
      * Goes from key to key: each permission that contains the current one leads to the key after its end. As in etcd,
      * an interval without keys needs the permission for its first key.
      */
-    private boolean allow(String user, KeyRange keys, int type) {
+    private boolean allow(String user, KeyRange keys, int type, boolean certainly) {
         var granted = users.getOrDefault(user, List.of());
         if (granted.contains(AuthStore.ROOT)) {
             return true;
@@ -70,6 +72,9 @@ record Rights(Map<String, List<String>> users, Map<String, List<KeyPermission>> 
                 .map(KeyPermission::keys)
                 .toList();
         var end = keys.isSingle() ? keys.key().concat(ZERO) : keys.end();
+        if (certainly && !keys.isOpen() && permissions.stream().anyMatch(each -> liesBetween(each, end, keys.key()))) {
+            return false;
+        }
         var at = keys.key();
         do {
             var from = at;
@@ -87,5 +92,10 @@ record Rights(Map<String, List<String>> users, Map<String, List<KeyPermission>> 
                     : next.get().rangeEnd();
         } while (keys.isOpen() || at.compareTo(end) < 0);
         return true;
+    }
+
+    /** etcd's search for the permission of an inverted range gives up at such a one, if it is on its way. */
+    private static boolean liesBetween(org.kvorum.bytes.KeyRange permission, Bytes end, Bytes key) {
+        return end.compareTo(permission.key()) <= 0 && permission.key().compareTo(key) < 0 && !permission.contains(key);
     }
 }
