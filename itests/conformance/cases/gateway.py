@@ -249,6 +249,26 @@ def errors(s):
     s.http("POST", "/v3/kv/range", {"key": b64("a"), "unknown": 1})
 
 
+def wrong_types(s):
+    """Every kind of JSON token, and some that are not JSON, in a field of every type."""
+    tokens = ["8080", "-1", "1.5", "1e2", "true", "null", '""', '"8080"', '"true"', '"YQ=="', '"\\ud800"', '"a\tb"']
+    tokens += ["[]", "[1]", '["NOPUT"]', "[{}]", "{}", "YQ", "'YQ'", "True", "0x10", "010", "NaN", "1,", "/**/1"]
+    fields = [
+        ("/v3/kv/put", '{"key":"dHlwZQ==","value":%s}'),
+        ("/v3/kv/put", '{"key":"dHlwZQ==","prev_kv":%s}'),
+        ("/v3/kv/range", '{"key":"dHlwZQ==","limit":%s}'),
+        ("/v3/cluster/member/promote", '{"ID":%s}'),
+        ("/v3/auth/role/get", '{"role":%s}'),
+        ("/v3/kv/txn", '{"success":%s}'),
+        ("/v3/kv/txn", '{"success":[{"request_range":%s}]}'),
+        ("/v3/kv/txn", '{"compare":[{"key":"dHlwZQ==","result":%s}]}'),
+    ]
+    for (path, body), token in itertools.product(fields, tokens):
+        # etcd ignores the number of an enum value if it is in quotes. Kvorum uses it.
+        if "result" not in body or token != '"8080"':
+            s.http("POST", path, body % token, silent="message")
+
+
 def endpoints(s):
     s.http("GET", "/version")
     s.http("POST", "/version")
@@ -306,6 +326,6 @@ GROUPS = [
         endpoints,
     ),
     Group("details", transactions_in_detail, watching_in_detail, hashes_with_leases),
-    Group("faults", transactions_with_two_faults),
+    Group("faults", transactions_with_two_faults, wrong_types),
     Group("pages", series, variables),
 ]

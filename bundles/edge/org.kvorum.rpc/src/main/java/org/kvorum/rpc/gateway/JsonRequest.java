@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,8 @@ final class JsonRequest {
     private JsonRequest(Bytes json) {
         in = new JsonReader(new InputStreamReader(
                 new ByteArrayInputStream(Backing.array(json), Backing.offset(json), json.length()),
-                StandardCharsets.UTF_8));
-        in.setStrictness(Strictness.LENIENT);
+                StandardCharsets.UTF_8.newDecoder()));
+        in.setStrictness(Strictness.STRICT);
         in.setNestingLimit(NESTING_MAX);
     }
 
@@ -58,7 +59,9 @@ final class JsonRequest {
         try {
             new JsonRequest(json).message(type, out);
         } catch (UncheckedIOException e) {
-            throw malformed(e.getCause());
+            throw e.getCause() instanceof CharacterCodingException
+                    ? new InvalidProtocolBufferException("the text is not valid UTF-8")
+                    : malformed(e.getCause());
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw malformed(e);
         }
@@ -130,9 +133,9 @@ final class JsonRequest {
         int number = field.getNumber();
         switch (field.getType()) {
             case MESSAGE -> out.message(number, inner -> message(field.getMessageType(), inner));
-            case BYTES -> out.bytesPresent(number, base64(in.nextString()));
-            case STRING -> out.bytesPresent(number, Bytes.utf8(in.nextString()));
-            case BOOL -> out.varintPresent(number, bool() ? 1 : 0);
+            case BYTES -> out.bytesPresent(number, base64(string()));
+            case STRING -> out.bytesPresent(number, utf8(string()));
+            case BOOL -> out.varintPresent(number, in.nextBoolean() ? 1 : 0);
             case INT32 -> out.varintPresent(number, integer(in.nextString(), Integer.SIZE, true));
             case UINT32 -> out.varintPresent(number, integer(in.nextString(), Integer.SIZE, false));
             case INT64 -> out.varintPresent(number, integer(in.nextString(), Long.SIZE, true));
@@ -151,15 +154,21 @@ final class JsonRequest {
         }
     }
 
-    private boolean bool() throws IOException {
-        if (in.peek() == JsonToken.BOOLEAN) {
-            return in.nextBoolean();
+    /** The reader would also return the digits of a number. */
+    private String string() throws IOException {
+        boolean quoted = in.peek() == JsonToken.STRING;
+        var text = in.nextString();
+        if (!quoted) {
+            throw invalid("a number instead of a string");
         }
-        return switch (in.nextString()) {
-            case "true" -> true;
-            case "false" -> false;
-            default -> throw invalid("a value that is neither true nor false");
-        };
+        return text;
+    }
+
+    private Bytes utf8(String text) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw invalid("half of a surrogate pair");
+        }
+        return Bytes.utf8(text);
     }
 
     /** Like etcd, accepts both alphabets, no padding, and line ends, which many encoders write. */

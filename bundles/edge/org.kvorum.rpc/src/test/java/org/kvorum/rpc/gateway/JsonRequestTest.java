@@ -26,7 +26,7 @@ final class JsonRequestTest {
                 "{'compare':null,'unknown':[{'a':[1,2]}],'success':[]}",
                 "{'compare':[{'key':'YQ==','target':'MOD','result':1,'modRevision':'0','range_end':'Yg'}]}",
                 "{'compare':[{'target':'NO_SUCH','result':77,'value':''},{'version':1e3},{'lease':'-9223372036854775808'}]}",
-                "{'success':[{'requestPut':{'key':'-_8=','value':'+/8=','prev_kv':true,'ignoreLease':'false','lease':5.0}}]}",
+                "{'success':[{'requestPut':{'key':'-_8=','value':'+/8=','prev_kv':true,'ignoreLease':false,'lease':5.0}}]}",
                 "{'failure':[{'request_txn':{'success':[{},{'request_range':{'limit':-1,'sortOrder':'2'}}]}}]}"
             })
     void meansWhatTheParserOfProtobufMeans(String text) throws Exception {
@@ -50,6 +50,9 @@ final class JsonRequestTest {
                 "{'compare':[{'version':'1e999999999'}]}",
                 "{'compare':[{'version':'1e-999999999'}]}",
                 "{'compare':[{'key':'*'}]}",
+                "{'compare':[{'key':8080}]}",
+                "{'compare':[{'key':YQ}]}",
+                "{'success':[{'request_put':{'prev_kv':'true'}}]}",
                 "{'compare':[{'key':'YQ=='}"
             })
     void refuses(String text) {
