@@ -842,7 +842,7 @@ final class Machine {
 
     private static final class NoHost implements HostSystem {
         @Override
-        public String read(Path file) throws IOException {
+        public byte[] read(Path file) throws IOException {
             throw new IOException("no such file: " + file);
         }
 

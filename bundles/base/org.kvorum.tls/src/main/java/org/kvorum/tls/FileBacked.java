@@ -56,7 +56,7 @@ public final class FileBacked<T> {
     }
 
     /** Reads the files for the first time. {@code onReload} receives the error of each reload, if there is one. */
-    FileBacked(List<String> names, Maker<T> maker, InstantSource clock, Consumer<Optional<String>> onReload)
+    public FileBacked(List<String> names, Maker<T> maker, InstantSource clock, Consumer<Optional<String>> onReload)
             throws IOException {
         this.onReload = onReload;
         this.names = names;

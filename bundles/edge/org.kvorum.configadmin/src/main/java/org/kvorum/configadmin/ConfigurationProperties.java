@@ -13,16 +13,28 @@ import org.kvorum.config.FlagSyntax;
  */
 final class ConfigurationProperties {
     /** Names with a dot or colon are added by OSGi services; flags have neither. */
-    private static final Pattern NO_FLAG = Pattern.compile(".*[.:].*");
+    private static final Pattern NO_FLAG = Pattern.compile(".*[.:].*|[#!].*|");
 
     private ConfigurationProperties() {}
 
+    /** File Install takes a byte order mark for a part of the first line, even if that is a comment. */
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    /** @throws IllegalArgumentException if a value was not in the encoding of its file */
     static Map<String, String> of(Dictionary<String, ?> properties) {
         var given = new TreeMap<String, String>();
         for (var key : Collections.list(properties.keys())) {
-            if (!NO_FLAG.matcher(key).matches()) {
-                given.put(key, FlagSyntax.ofProperty(properties.get(key)));
+            var flag = key.replace(BYTE_ORDER_MARK, "");
+            if (NO_FLAG.matcher(flag).matches()) {
+                continue;
             }
+            // A space at the end of a line is invisible, but would become a part of a path.
+            var value = FlagSyntax.ofProperty(properties.get(key)).strip();
+            if ((flag + value).indexOf('\uFFFD') >= 0) {
+                throw new IllegalArgumentException(
+                        "the line of " + flag + " is not valid UTF-8; save the file in that encoding");
+            }
+            given.put(flag, value);
         }
         return given;
     }

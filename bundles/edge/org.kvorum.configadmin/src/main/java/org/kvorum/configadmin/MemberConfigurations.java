@@ -4,8 +4,10 @@ package org.kvorum.configadmin;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.kvorum.config.MemberDefinitions;
+import org.kvorum.settings.Setting;
 import org.osgi.service.cm.ManagedServiceFactory;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * restores the original values. Any other name defines an additional member in this framework. That member starts with
  * these settings, restarts if a static setting changes, and stops when the configuration is deleted.
  *
- * <p>Without {@code name}, the member is named by the end of the PID: {@code n1} for {@code org.kvorum.member~n1}.
+ * <p>Without {@code name}, the member is named by the end of the PID: {@code n1} for {@code org.kvorum.member~n1}. A
+ * configuration with only dynamic settings defines no member.
  */
 @Component(
         service = ManagedServiceFactory.class,
@@ -57,9 +60,18 @@ public final class MemberConfigurations implements ManagedServiceFactory {
 
     @Override
     public synchronized void updated(String pid, Dictionary<String, ?> properties) {
-        var given = new TreeMap<>(ConfigurationProperties.of(properties));
-        var name = given.computeIfAbsent("name", key -> nameOf(pid));
+        var name = nameOf(pid);
         try {
+            var given = new TreeMap<>(ConfigurationProperties.of(properties));
+            boolean onlyLive = given.keySet().stream()
+                    .allMatch(
+                            flag -> Setting.named(flag).filter(Setting::isLive).isPresent());
+            name = given.computeIfAbsent("name", key -> nameOf(pid));
+            if (onlyLive && !members.names().contains(name)) {
+                // It would be a new, empty cluster without TLS, at the address to which clients connect by default.
+                throw new IllegalArgumentException("there is no member of this name, only " + members.names()
+                        + "; rename the configuration, or add the data-dir and the URLs of a new member");
+            }
             var before = known.get(pid);
             if (before != null && !before.name().equals(name)) {
                 // check the new member first, so that the old one continues if the settings are rejected
@@ -75,6 +87,7 @@ public final class MemberConfigurations implements ManagedServiceFactory {
             // log it here and do not rethrow: the calling service would log the whole stack trace
             LOG.atWarn()
                     .addKeyValue("pid", pid)
+                    .addKeyValue("file", Objects.requireNonNullElse(properties.get("felix.fileinstall.filename"), ""))
                     .addKeyValue("member", name)
                     .addKeyValue("error", e.getMessage())
                     .log("settings rejected; the previous ones stay in effect");

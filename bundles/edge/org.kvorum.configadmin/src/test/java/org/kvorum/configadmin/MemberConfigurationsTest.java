@@ -70,6 +70,28 @@ final class MemberConfigurationsTest {
         assertThat(setting("n2", "log-level")).isEqualTo("debug");
     }
 
+    @Test
+    void liveSettingsAloneDefineNoMember() {
+        members.define(Map.of("name", "n2"));
+
+        configure(Map.of("quota-backend-bytes", "8589934592"));
+        configure(Map.of());
+
+        assertThat(members.names()).containsExactly("n2");
+    }
+
+    @Test
+    void aFileAsEditorsSaveItGivesTheSameMember() {
+        configure(Map.of("\uFEFF#", "a comment", "data-dir", "données "));
+        assertThat(setting("n1", "data-dir")).isEqualTo("données");
+
+        configure(Map.of("\uFEFFdata-dir", "other"));
+        assertThat(setting("n1", "data-dir")).isEqualTo("other");
+
+        configure(Map.of("data-dir", "donn\uFFFDes"));
+        assertThat(setting("n1", "data-dir")).isEqualTo("other");
+    }
+
     private void configure(Map<String, String> settings) {
         configurations.updated(PID, FrameworkUtil.asDictionary(settings));
     }

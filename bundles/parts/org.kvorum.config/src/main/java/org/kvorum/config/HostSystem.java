@@ -10,11 +10,11 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface HostSystem {
     /**
-     * Returns the text of a file.
+     * Returns the content of a file.
      *
      * @throws IOException if it cannot be read
      */
-    String read(Path file) throws IOException;
+    byte[] read(Path file) throws IOException;
 
     /** Returns the address of the interface that the default route uses, if there is one. */
     Optional<String> defaultRouteAddress();

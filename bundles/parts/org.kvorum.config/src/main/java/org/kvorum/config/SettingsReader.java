@@ -67,7 +67,7 @@ public final class SettingsReader {
             notices.add(Notice.info(
                     "loaded server configuration, other configuration command line flags and environment variables will be ignored if provided",
                     Map.of("path", file)));
-            var given = YamlFile.parse(text(file), notices);
+            var given = YamlFile.parse(file, content(file), notices);
             given.put(Setting.CONFIG_FILE.flag(), file);
             return run(given, true, notices);
         }
@@ -82,7 +82,7 @@ public final class SettingsReader {
         return run(given, false, notices);
     }
 
-    private String text(String file) {
+    private byte[] content(String file) {
         try {
             return host.read(Path.of(file));
         } catch (IOException e) {

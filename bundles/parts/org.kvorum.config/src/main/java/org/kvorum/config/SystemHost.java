@@ -23,8 +23,8 @@ public final class SystemHost implements HostSystem {
     public SystemHost() {}
 
     @Override
-    public String read(Path file) throws IOException {
-        return Files.readString(file);
+    public byte[] read(Path file) throws IOException {
+        return Files.readAllBytes(file);
     }
 
     @Override

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.charset.CharacterCodingException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.Suggestions;
+import org.kvorum.text.TextFiles;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -17,23 +21,29 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Parses a configuration file. Its keys are the names of flags in upper or lower case, except for TLS, discovery and
- * sockets. Unknown keys are ignored. If a key is repeated, the last one counts.
+ * sockets. Unknown keys are ignored, but not misplaced ones that protect a port. If a key is repeated, the last one
+ * counts.
  */
 final class YamlFile {
     private YamlFile() {}
 
-    /** Returns the settings in the text of a file, and adds a warning for each key that looks like a typo. */
-    static Map<String, String> parse(String text, List<Notice> notices) {
+    /** Returns the settings in a file, and adds a warning for each key that looks like a typo. */
+    static Map<String, String> parse(String file, byte[] content, List<Notice> notices) {
         var settings = LoadSettings.builder()
                 .setSchema(new GoYaml())
                 .setAllowDuplicateKeys(true)
                 .build();
         Object root;
         try {
-            var documents = new Load(settings).loadAllFromString(text).iterator();
+            var documents = new Load(settings)
+                    .loadAllFromInputStream(new ByteArrayInputStream(content))
+                    .iterator();
             root = documents.hasNext() ? documents.next() : null;
         } catch (YamlEngineException e) {
-            throw new IllegalArgumentException("error converting YAML to JSON: " + reason(e));
+            if (e.getCause() instanceof CharacterCodingException) {
+                requireUtf8(file, content);
+            }
+            throw new IllegalArgumentException("error converting YAML to JSON: " + reason(e) + " (in " + file + ")");
         }
         var given = new LinkedHashMap<String, String>();
         if (root == null) {
@@ -49,8 +59,18 @@ final class YamlFile {
                 given.put(setting.flag(), checked(setting, value));
             }
         }
+        MisplacedKeys.refuse(file, keys, given.keySet());
         warnOfTypos(keys, "", notices);
         return given;
+    }
+
+    /** The parser does not say where the text is invalid. */
+    private static void requireUtf8(String file, byte[] content) {
+        try {
+            var _ = TextFiles.decode(file, content);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     /** Other unknown keys get no warning: files for older versions of etcd have many. */
@@ -88,7 +108,7 @@ final class YamlFile {
     }
 
     /** Returns the map with lower-case keys. If several keys differ only in case, the lower-case one counts. */
-    private static Map<String, Object> inAnyCase(Map<?, ?> map) {
+    static Map<String, Object> inAnyCase(Map<?, ?> map) {
         var sorted = new TreeMap<String, Object>();
         map.forEach((key, value) -> {
             if (value != null) {

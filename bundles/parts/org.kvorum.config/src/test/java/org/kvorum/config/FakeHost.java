@@ -3,6 +3,7 @@ package org.kvorum.config;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,12 +14,12 @@ import org.kvorum.settings.MemberSettings;
 /** A host with the files of a test, and the address 10.1.2.3. */
 record FakeHost(Map<String, String> files) implements HostSystem {
     @Override
-    public String read(Path file) throws IOException {
+    public byte[] read(Path file) throws IOException {
         var text = files.get(file.toString());
         if (text == null) {
             throw new NoSuchFileException(file.toString());
         }
-        return text;
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

@@ -2,14 +2,21 @@
 package org.kvorum.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.config.FakeHost.read;
 import static org.kvorum.config.FakeHost.refusal;
 import static org.kvorum.config.FakeHost.yaml;
 import static org.kvorum.config.FakeHost.yamlOutcome;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.settings.Setting;
 
 class YamlFileTest {
@@ -78,6 +85,51 @@ class YamlFileTest {
         assertThat(refusal(yamlOutcome("initial-cluster-state: old")))
                 .isEqualTo("invalid value old for initial-cluster-state: invalid value (expected new or existing)");
         assertThat(refusal(read(Map.of("ETCD_CONFIG_FILE", "nowhere")))).startsWith("open nowhere: ");
+    }
+
+    @Test
+    void aSecurityKeyInAWrongPlaceIsRefused() {
+        var places = List.of("", "client-transport-security/", "peer-transport-security/");
+        for (var setting : Setting.all()) {
+            var path = setting.yamlPath();
+            var value = setting.byDefault() instanceof Boolean ? "true" : "x";
+            var names = List.of(setting.flag(), path.substring(path.indexOf('/') + 1));
+            for (var place : places) {
+                for (var name : setting.group() == Setting.Group.SECURITY ? names : List.<String>of()) {
+                    boolean known = Setting.all().stream()
+                            .anyMatch(other -> other.yamlPath().equals(place + name));
+                    if (!known && !name.isEmpty()) {
+                        assertThat(refusal(yamlOutcome(place.replace("/", ":\n  ") + name + ": " + value)))
+                                .startsWith(place + name + " in /etc/etcd.yml would have no effect: ");
+                    }
+                }
+            }
+        }
+        assertThat(refusal(yamlOutcome("client-cert-auth: true")))
+                .endsWith("write client-cert-auth indented below client-transport-security, or write client-cert-auth"
+                        + " indented below peer-transport-security");
+        assertThat(refusal(yamlOutcome("peer-transport-security:"))).contains("it is empty");
+        assertThat(yaml("client-cert-auth: false\ntrusted-ca-file:").get(Setting.CLIENT_CERT_AUTH))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, ''", "UTF-8, \uFEFF", "UTF-16LE, \uFEFF", "UTF-16BE, \uFEFF"})
+    void theEncodingsOfEditorsGiveTheSameSettings(Charset encoding, String mark) {
+        for (var lineEnd : List.of("\n", "\r\n")) {
+            var text = mark + String.join(lineEnd, "# café", "data-dir: données ", "name: a");
+
+            assertThat(YamlFile.parse("k.yml", text.getBytes(encoding), new ArrayList<>()))
+                    .isEqualTo(Map.of("data-dir", "données", "name", "a"));
+        }
+    }
+
+    @Test
+    void anotherEncodingIsRefusedWithItsLine() {
+        var content = "name: a\n# café\n".getBytes(StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> YamlFile.parse("k.yml", content, new ArrayList<>()))
+                .hasMessage("k.yml: line 2 is not valid UTF-8; save the file in that encoding");
     }
 
     @Test

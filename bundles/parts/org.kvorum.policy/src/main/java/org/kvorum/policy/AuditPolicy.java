@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.text.FileFailure;
+import org.kvorum.text.TextFiles;
 
 /**
  * Selects the requests for the audit log.
@@ -63,9 +64,10 @@ record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int file
             }
         }
         try {
+            var where = "--audit-policy: " + text;
             return RuleObject.read(
-                    "--audit-policy: " + text,
-                    Files.readString(Path.of(text)),
+                    where,
+                    TextFiles.decode(where, Files.readAllBytes(Path.of(text))),
                     Set.of("rules", "blocks", "fileMegabytes", "files"),
                     AuditPolicy::of);
         } catch (NoSuchFileException e) {

@@ -3,14 +3,15 @@ package org.kvorum.policy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.text.TextFiles;
 import org.kvorum.tls.FileBacked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,11 +66,21 @@ final class LimitsFile {
         try {
             return new FileBacked<>(
                     List.of(file),
-                    contents -> Limits.parse(file, new String(contents.of(file), StandardCharsets.UTF_8)),
-                    environment.clock());
+                    contents -> Limits.parse(file, TextFiles.decode(file, contents.of(file))),
+                    environment.clock(),
+                    error -> logReload(file, error));
         } catch (IOException e) {
             throw new UncheckedIOException("--limits-file: " + e.getMessage(), e);
         }
+    }
+
+    private static void logReload(String file, Optional<String> error) {
+        var line = error.isEmpty() ? LOG.atInfo() : LOG.atError().addKeyValue("error", error.get());
+        line.addKeyValue("file", file)
+                .log(
+                        error.isEmpty()
+                                ? "reloaded the limits file"
+                                : "the changed limits file is invalid; continuing with the previous limits");
     }
 
     /** Applies the file as it is now, and again after a while. */

@@ -121,6 +121,7 @@ final class Platform {
                 // by default, each start creates directories with random names, and tries forever if that fails
                 Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
                 Map.entry("felix.fileinstall.filter", filter),
+                Map.entry("felix.fileinstall.configEncoding", "UTF-8"),
                 Map.entry("felix.fileinstall.poll", "1000"),
                 // a watch service would not follow a directory that is replaced
                 Map.entry("felix.fileinstall.disableNio2", "true"),
