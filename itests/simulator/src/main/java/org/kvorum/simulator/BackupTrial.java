@@ -220,12 +220,13 @@ final class BackupTrial {
     /** Restores all members to the first write, so that the later ones are discarded. */
     private void restore(boolean bump) throws IOException {
         attach(any -> Map.of());
+        var now = machines.getFirst().environment().clock().instant();
         for (var machine : machines) {
             try (var backup = mount.read(machine)) {
                 var plan = backup.plan(
                         new RecoveryTarget.Revision(3),
                         backup.timelines().get(0).id());
-                machine.restore(backup, plan, bump ? plan.defaultBump() : 0);
+                machine.restore(backup, plan, bump ? plan.defaultBump(now) : 0);
             }
         }
     }

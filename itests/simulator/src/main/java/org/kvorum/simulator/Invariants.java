@@ -99,6 +99,11 @@ final class Invariants {
                         status.term()));
     }
 
+    /** Returns the highest revision that a member has had. */
+    long highestRevision() {
+        return revisions.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
     /** Returns the revision after the entry, if a member was seen just after it had applied that. */
     OptionalLong revisionAfter(Entry entry) {
         return terms.getOrDefault(entry.index(), 0L) == entry.term()

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -124,6 +125,7 @@ final class Machine {
     private boolean hasServed;
     private boolean removed;
     private boolean forcing;
+    private OptionalLong bumpedFrom = OptionalLong.empty();
     private boolean healed;
     private boolean clockStepped;
     private boolean corrupt;
@@ -176,7 +178,12 @@ final class Machine {
     void restore(Database backup) throws IOException {
         var file = Path.of("/data/backup.db");
         environment.disk().setContent(file, backup.content());
-        new Offline(parts()).restore(file, settings(), 0);
+        new Offline(parts()).restore(file, settings(), _ -> 0, false);
+    }
+
+    /** Returns the revision that the first bump on this machine has raised. */
+    OptionalLong bumpedFrom() {
+        return bumpedFrom;
     }
 
     /** Returns a machine that only restores. */
@@ -758,6 +765,9 @@ final class Machine {
             return call.with(arguments);
         };
         return wrap(KvStoreFactory.class, stores, (method, arguments, call) -> {
+            if (method.equals("bumpRevision") && arguments[0] instanceof Backend backend && bumpedFrom.isEmpty()) {
+                bumpedFrom = OptionalLong.of(stores.revision(backend));
+            }
             var result = call.with(arguments);
             return result instanceof KvStore store ? wrap(KvStore.class, store, checked) : result;
         });

@@ -398,6 +398,9 @@ final class World {
         heir.reshaping.continueAfter(reshaping);
         heir.machines.add(survivor.forced(heir.network));
         heir.inherit(this, least, wal.filter(this::mayEndWithReplacedEntries).isEmpty());
+        if (run.isClean() && heir.startRevision <= invariants.highestRevision()) {
+            violation("durability", "the forced cluster uses the revisions after " + heir.startRevision + " again");
+        }
         return heir;
     }
 
@@ -445,14 +448,15 @@ final class World {
             return;
         }
         var first = commonState();
-        if (first.revision() < least) {
-            violation("durability", "the new cluster begins at revision " + first.revision() + ", not at " + least);
+        var bumpedFrom = machines.getFirst().bumpedFrom();
+        long inherited = bumpedFrom.orElse(first.revision());
+        if (inherited < least) {
+            violation("durability", "the new cluster has the data of revision " + inherited + ", not of " + least);
         }
         if (sameHistory) {
             lost.recordState(
                     begun,
-                    new Response.Ranged(
-                            first.revision(), first.kvs(), first.kvs().size()));
+                    new Response.Ranged(inherited, first.kvs(), first.kvs().size()));
         } else {
             trace.count("forced clusters from a log of an earlier term");
         }

@@ -296,6 +296,24 @@ final class BackupWriterSimTest {
         assertThat(problems(member)).isEmpty();
     }
 
+    /** The next start has no {@code --force-new-cluster}. */
+    @Test
+    void crashJustAfterAForcedStartStillBeginsAFork() throws IOException {
+        start();
+        work(2, cluster.leader());
+        pass(10);
+        cluster.machines().forEach(cluster::kill);
+        var forced = cluster.forced(cluster.machines().get(0));
+        assertThat(forced.start()).isEmpty();
+        cluster.kill(forced);
+        forced.setOwnFlags("--force-new-cluster=false");
+
+        long revision = work(20, run(forced));
+
+        assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.FORKED);
+        assertThat(latest()).isEqualTo(revision);
+    }
+
     @Test
     void crashBeforeTheFirstChunkOfAForkLeavesTheOldTimelineAlone() throws IOException {
         start();
@@ -637,7 +655,7 @@ final class BackupWriterSimTest {
     // ------------------------------------------------------------ health
 
     @ParameterizedTest
-    @CsvSource({"false, 0", "false, 3", "true, 0", "true, 3"})
+    @CsvSource({"false, 0", "false, 3", "true, 0", "true, 1", "true, 3"})
     void lostWritesAreReportedUntilTheirTimelineIsMoved(boolean force, int lost) throws IOException {
         start();
         work(2, cluster.leader());

@@ -7,11 +7,16 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.command.RangeRequest;
 
-/** {@code --force-new-cluster} keeps all that is in the WAL, and acts once. */
+/** {@code --force-new-cluster} keeps all that is in the WAL, uses no revision again, and acts once. */
 final class ForcedClusterSimTest {
     private static final String FLAG = "--force-new-cluster";
 
@@ -26,30 +31,59 @@ final class ForcedClusterSimTest {
             assertThat(cluster.succeeds(ScriptedCluster.put(leader, "key" + i, 10)))
                     .isTrue();
         }
-        long acknowledged = leader.keys().revision();
 
         var forced = force(cluster, followers.get(1));
 
-        assertThat(forced.keys().revision()).isEqualTo(acknowledged);
+        assertThat(keys(forced)).isEqualTo(5);
     }
 
+    /** The second time, the survivor starts from the same files, which have no trace of the first. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void revisionsOfLostWritesAreNotUsedAgain(boolean durable) {
+        var cluster = new ScriptedCluster(
+                Mixture.faults().and(Scenario.DURABLE_ENGINE, durable).of(1), Sabotage.NONE);
+        var survivor = followers(cluster).get(0);
+        var member = cluster.leader();
+        cluster.kill(survivor);
+        var files = survivor.files();
+        for (int round = 0; round < 2; round++) {
+            assertThat(cluster.succeeds(ScriptedCluster.put(member, "lost", 10)))
+                    .isTrue();
+            long seen = member.keys().revision();
+            cluster.kill(survivor);
+            survivor.setFiles(files);
+
+            member = force(cluster, survivor);
+
+            assertThat(keys(member)).isZero();
+            assertThat(member.keys().compactRevision()).isGreaterThan(seen);
+        }
+    }
+
+    /** The bump is not in the log, so nobody may replay that. */
     @Test
-    void uncommittedRemovalOfTheSurvivorIsSkipped() {
-        var cluster = new ScriptedCluster(1, 0, false, "--strict-reconfig-check=false");
-        var leader = cluster.leader();
-        var survivor = cluster.machineOf(leader);
-        long revision = leader.keys().revision();
-        followers(cluster).forEach(cluster::kill);
-        var _ = leader.cluster().removeMember(leader.memberId(), Caller.process());
-        cluster.runFor(Duration.ofMillis(50));
-        var _ = ScriptedCluster.put(leader, "after the removal", 10);
-        cluster.runFor(Duration.ofMillis(50));
-
+    void memberThatJoinsGetsTheBumpedRevision() {
+        var cluster = new ScriptedCluster(1, 0, false);
+        var survivor = followers(cluster).get(0);
         var forced = force(cluster, survivor);
+        var learner = cluster.addLearner();
+        learner.setOwnFlags(
+                "--initial-cluster=" + survivor.name() + "="
+                        + forced.cluster().members().stream()
+                                .filter(member -> !member.learner())
+                                .findFirst()
+                                .orElseThrow()
+                                .peerUrls()
+                                .getFirst()
+                        + ",m4=" + World.peerUrl(4),
+                "--initial-cluster-state=existing");
+        assertThat(learner.start()).isEmpty();
 
-        assertThat(forced.keys().revision()).isEqualTo(revision + 1);
-        assertThat(forced.cluster().members()).hasSize(1);
-        assertThat(restart(cluster, survivor).keys().revision()).isEqualTo(revision + 1);
+        cluster.await(() -> cluster.members().size() == 2);
+
+        assertThat(learner.member().orElseThrow().keys().revision())
+                .isEqualTo(forced.keys().revision());
     }
 
     @ParameterizedTest
@@ -83,30 +117,56 @@ final class ForcedClusterSimTest {
                 .allSatisfy(member -> assertThat(member.cluster().members()).hasSize(3));
     }
 
-    @Test
-    void powerMayFailAtEachStep() {
-        var cluster = new ScriptedCluster(1, 0, false);
+    /** The log ends with the survivor's own uncommitted removal, and a write after it. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void powerMayFailAtEachStep(boolean durable, boolean keepsFlag) {
+        var cluster = new ScriptedCluster(
+                Mixture.faults().and(Scenario.DURABLE_ENGINE, durable).of(1),
+                Sabotage.NONE,
+                "--strict-reconfig-check=false");
         var leader = cluster.leader();
-        var followers = followers(cluster);
-        cluster.kill(followers.get(0));
+        var survivor = cluster.machineOf(leader);
         assertThat(cluster.succeeds(ScriptedCluster.put(leader, "key", 10))).isTrue();
-        long acknowledged = leader.keys().revision();
-        cluster.machines().stream().filter(Machine::isRunning).forEach(cluster::kill);
-        var survivor = followers.get(1);
+        followers(cluster).forEach(cluster::kill);
+        var _ = leader.cluster().removeMember(leader.memberId(), Caller.process());
+        cluster.runFor(Duration.ofMillis(50));
+        var _ = ScriptedCluster.put(leader, "after the removal", 10);
+        cluster.runFor(Duration.ofMillis(50));
+        long revision = leader.keys().revision();
+        cluster.kill(survivor);
         var files = survivor.files();
-        survivor.setOwnFlags(FLAG);
 
         for (int steps = 0; !survivor.isRunning(); steps++) {
             survivor.setFiles(files);
+            survivor.setOwnFlags(FLAG);
             survivor.crashSoon(steps);
             assertThat(survivor.start()).isEmpty();
             if (!survivor.isRunning()) {
-                var forced = restart(cluster, survivor, FLAG);
+                if (!keepsFlag) {
+                    survivor.setOwnFlags();
+                    assertThat(survivor.start()).isEmpty();
+                    cluster.runFor(Duration.ofSeconds(1));
+                }
+                // Without the flag, the member is either as it was, or completely forced.
+                boolean isForced = survivor.process().stream()
+                        .anyMatch(member -> member.cluster().members().size() == 1);
+                var forced = isForced ? restart(cluster, survivor) : restart(cluster, survivor, FLAG);
                 assertThat(forced.cluster().members()).as("step %d", steps).hasSize(1);
-                assertThat(forced.keys().revision()).as("step %d", steps).isEqualTo(acknowledged);
+                assertThat(keys(forced)).as("step %d", steps).isEqualTo(2);
+                assertThat(forced.keys().compactRevision()).as("step %d", steps).isGreaterThan(revision + 1);
+                assertThat(survivor.files())
+                        .as("the backup must learn of the fork, step %d", steps)
+                        .containsKey(Machine.FORCED_FILE.resolveSibling("fork"));
                 cluster.kill(survivor);
             }
         }
+    }
+
+    private static long keys(KvorumMember member) {
+        var all = KeyRange.prefix(Bytes.EMPTY);
+        var rows = (RangeResult.Rows) Machine.storeOf(member).range(RangeRequest.of(all.key(), all.rangeEnd()));
+        return rows.kvs().size();
     }
 
     private static List<Machine> followers(ScriptedCluster cluster) {

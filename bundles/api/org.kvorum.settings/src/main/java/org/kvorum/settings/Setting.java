@@ -457,7 +457,8 @@ public final class Setting<T> {
             UNSAFE,
             "force-new-cluster",
             false,
-            "Force a new one-member cluster from this member's data; all other members are removed."
+            "Force a new one-member cluster from this member's data; all other members are removed,"
+                    + " and the revision is bumped."
                     + " Ignored if the last start had it too.");
 
     public static final Setting<String> STORAGE_ENGINE = text(

@@ -12,6 +12,7 @@ import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.settings.MemberSettings;
@@ -84,7 +85,8 @@ final class LastBackup {
                         new Pending(plan.timeline(), repository.prepare(plan, settings.dataDirectory(), progress)));
                 return Optional.empty();
             }
-            for (var alarm : member.installStaged(() -> ready.database.install(alone(), plan.defaultBump()))) {
+            long bump = plan.defaultBump(parts.part(Environment.class).clock().instant());
+            for (var alarm : member.installStaged(() -> ready.database.install(alone(), bump))) {
                 LOG.atWarn().addKeyValue("alarm", alarm).log("cleared an alarm of the old cluster");
             }
             return Optional.of(ready.database.position());

@@ -44,17 +44,20 @@ public final class MvccStoreFactory implements KvStoreFactory {
     }
 
     @Override
-    public long bumpRevision(Backend backend, long amount) {
-        long revision;
+    public long revision(Backend backend) {
         try (var view = backend.view()) {
-            revision = Restorer.revision(view);
+            return Restorer.revision(view);
         }
+    }
+
+    @Override
+    public void bumpRevision(Backend backend, long amount) {
+        long revision = revision(backend);
         if (amount <= 0 || Long.MAX_VALUE - revision <= amount) {
             throw new IllegalArgumentException("cannot raise the revision " + revision + " by " + amount);
         }
         var bumped = RevisionKey.start(revision + amount);
         backend.put(Bucket.KEY, bumped, Bytes.EMPTY);
         backend.put(Bucket.META, Restorer.SCHEDULED_COMPACTION, bumped);
-        return revision;
     }
 }

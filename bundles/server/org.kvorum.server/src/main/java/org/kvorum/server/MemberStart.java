@@ -122,7 +122,7 @@ public final class MemberStart implements StartedMember {
         boolean hasForceFlag = given.get(Setting.FORCE_NEW_CLUSTER);
         MemberSettings config;
         try {
-            config = hasForceFlag ? forcingOnce(parts, given) : given;
+            config = forcingOnce(parts, given);
         } catch (IOException e) {
             var refused = new MemberStart(parts, given, hasForceFlag, discovery, null, failure);
             refused.ready.completeExceptionally(refused.cannotOpen(e));
@@ -137,10 +137,14 @@ public final class MemberStart implements StartedMember {
         return new MemberStart(parts, config, hasForceFlag, discovery, recovery, failure).begin(null);
     }
 
-    /** Returns the settings without {@code --force-new-cluster} if the last start had it too. */
+    /** Returns the settings without {@code --force-new-cluster} if the last start had it too, and has finished. */
     private static MemberSettings forcingOnce(MemberParts parts, MemberSettings given) throws IOException {
         var file = new ForcedFile(parts.environment().disk(), new ServerSettings(given));
-        if (!file.exists()) {
+        if (file.isUnfinished()) {
+            LOG.atWarn().log("the last start was interrupted while it forced a new cluster; continuing that");
+            return given.with(Setting.FORCE_NEW_CLUSTER, true);
+        }
+        if (!given.get(Setting.FORCE_NEW_CLUSTER) || !file.exists()) {
             return given;
         }
         LOG.atWarn()

@@ -28,6 +28,7 @@ import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.StartException;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
+import org.kvorum.server.offline.ForcedCluster;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.Lifecycle;
 import org.kvorum.server.settings.ServerSettings;
@@ -77,18 +78,47 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
             Extensions.@Nullable Opened recovery,
             @Nullable RecoveryOutcome identity,
             FailureListener failure) {
+        var options = new ServerSettings(settings);
+        if (settings.get(Setting.FORCE_NEW_CLUSTER) && parts.hasLog(options)) {
+            force(parts, options, recovery, failure);
+        }
         var resources = new TrackingEnvironment(parts.environment());
         var opened = new AtomicReference<@Nullable MemberData>();
         var lifecycle = new Lifecycle(cause -> failure.failed(cause, isAlone(opened.get())));
         try {
-            var assembly = new MemberAssembly(
-                    parts.with(resources), resources, new ServerSettings(settings), lifecycle, recovery, identity);
+            var assembly = new MemberAssembly(parts.with(resources), resources, options, lifecycle, recovery, identity);
             opened.set(assembly.data);
             return new RunningMember(assembly);
         } catch (RuntimeException | Error e) {
             resources.closeAll();
             throw e;
         }
+    }
+
+    /**
+     * Forces a new cluster. It assembles the member first, so that a start that is rejected changes nothing, and closes
+     * it again, because the heap may be too small for two indexes.
+     */
+    private static void force(
+            MemberParts parts, ServerSettings options, Extensions.@Nullable Opened recovery, FailureListener failure) {
+        var resources = new TrackingEnvironment(parts.environment());
+        ForcedCluster forced;
+        try {
+            var lifecycle = new Lifecycle(cause -> failure.failed(cause, false));
+            var assembly = new MemberAssembly(parts.with(resources), resources, options, lifecycle, recovery, null);
+            try {
+                assembly.data.accept().run();
+                forced = new ForcedCluster(parts, options, assembly.data.memberId());
+                forced.copy(assembly.data.backend());
+            } finally {
+                if (lifecycle.beginClosing()) {
+                    assembly.close();
+                }
+            }
+        } finally {
+            resources.closeAll();
+        }
+        forced.install();
     }
 
     private static boolean isAlone(@Nullable MemberData data) {

@@ -325,7 +325,12 @@ final class StoppingTest {
                 }
 
                 @Override
-                public long bumpRevision(Backend backend, long amount) {
+                public long revision(Backend backend) {
+                    throw new UnsupportedOperationException();
+                }
+
+                @Override
+                public void bumpRevision(Backend backend, long amount) {
                     throw new UnsupportedOperationException();
                 }
             };

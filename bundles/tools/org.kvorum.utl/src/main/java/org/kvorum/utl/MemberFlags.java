@@ -96,4 +96,13 @@ final class MemberFlags {
             throw new CommandFailure(CommandFailure.ERROR, "required flag(s) " + missing + " not set");
         }
     }
+
+    /** Returns whether {@code --initial-cluster} lists only one member. */
+    static boolean isAlone(MemberSettings member) {
+        return Stream.of(member.get(Setting.INITIAL_CLUSTER).split(",", -1))
+                        .map(pair -> pair.split("=", 2)[0])
+                        .distinct()
+                        .count()
+                == 1;
+    }
 }

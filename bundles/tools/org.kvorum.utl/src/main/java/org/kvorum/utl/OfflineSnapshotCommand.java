@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.offline.OfflineTools.RestoredCluster;
+import org.kvorum.api.offline.RevisionBump;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -29,20 +30,23 @@ final class OfflineSnapshotCommand {
                                 .details("""
                                         Restore the same FILE for each member of the new cluster, with the same --initial-cluster.
                                         Kvorum and etcd can start on the result. FILE may also be a stopped member's data directory.
+
+                                        The revision is bumped far above the old cluster's, and the history is marked as compacted, so
+                                        that watchers resync. --bump-revision 0 keeps the revision and the history instead. A second
+                                        restore of several members needs a larger amount: the command asks for it if the file
+                                        .kvorum-restores next to FILE shows the first one.
                                         """)
                                 .examples("""
                                         kvorumutl snapshot restore backup.db --data-dir m1
-                                        kvorumutl snapshot restore backup.db --bump-revision 1000000000 --mark-compacted
+                                        kvorumutl snapshot restore backup.db --bump-revision 0
                                         """),
                         Tools.subcommand(OfflineSnapshotCommand::restore),
                         MemberFlags.withNewMember(
                                 Flag.flag(
                                         "skip-hash-check",
                                         "skip the integrity hash check, as required for member/snap/db"),
-                                Flag.of("bump-revision", Kind.COUNT, "0", "amount to add to the revision"),
-                                Flag.flag(
-                                        "mark-compacted",
-                                        "mark all earlier revisions as compacted; requires --bump-revision"))),
+                                BumpFlags.BUMP_REVISION,
+                                BumpFlags.MARK_COMPACTED)),
                 Subcommand.of(
                         Manual.of("status", "FILE", "Verify a snapshot and show its status")
                                 .details("""
@@ -80,7 +84,8 @@ final class OfflineSnapshotCommand {
         return 0;
     }
 
-    private static void logChanges(ConsoleLog log, RestoredCluster cluster, long bump) {
+    private static void logChanges(ConsoleLog log, RestoredCluster cluster) {
+        long bump = cluster.bump();
         log.info("Trimming membership information from the backend...");
         if (bump != 0) {
             long bumped = cluster.revision() + bump;
@@ -113,11 +118,11 @@ final class OfflineSnapshotCommand {
     private static int restore(Invocation call, Tools tools) throws IOException {
         var file = file(call, "restore");
         var flags = call.values();
-        long bump = flags.number("bump-revision");
-        if ((bump != 0) != flags.is("mark-compacted")) {
-            throw CommandFailure.badArguments("--mark-compacted required if --revision-bump > 0");
-        }
+        var given = BumpFlags.given(flags);
         var member = MemberFlags.newMember(flags);
+        boolean alone = MemberFlags.isAlone(member);
+        var earlier = new EarlierRestores(file, member);
+        var now = call.execution().host().now();
         var log = new ConsoleLog(call, OfflineSnapshotCommand.class);
         var files = member.dataDirectory().resolve("member").normalize();
         var wal = member.get(Setting.WAL_DIR);
@@ -138,9 +143,20 @@ final class OfflineSnapshotCommand {
             } else {
                 SnapshotCopy.copy(call, file, directory.database(), !flags.is("skip-hash-check"));
             }
-            var cluster = tools.offline().restore(directory.database(), member, bump);
+            var cluster = tools.offline()
+                    .restore(
+                            directory.database(),
+                            member,
+                            revision -> given.orElseGet(() ->
+                                    alone ? RevisionBump.byClock(revision, now) : earlier.commonBump(revision, now)),
+                            !alone && !BumpFlags.areThoseOfEtcdutl(flags));
             directory.keep();
-            logChanges(log, cluster, bump);
+            logChanges(log, cluster);
+            try {
+                earlier.add(cluster.revision() + cluster.bump());
+            } catch (IOException e) {
+                log.info("cannot record this restore next to the snapshot", "error", e.toString());
+            }
         }
         log.info("restored snapshot", places);
         return 0;

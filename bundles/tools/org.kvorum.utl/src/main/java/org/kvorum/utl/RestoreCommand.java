@@ -18,9 +18,7 @@ import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.Kind;
 import org.kvorum.settings.MemberSettings;
-import org.kvorum.settings.Setting;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.HumanSize;
 import org.kvorum.text.TimeArguments;
@@ -40,7 +38,7 @@ final class RestoreCommand {
                                 The revision is bumped far above the old cluster's, and the history is marked as compacted, so
                                 that watchers resync. --bump-revision 0 keeps the revision and the history instead.
 
-                                All members of a cluster need the same state: the command prints the flags for the others.
+                                All members of a cluster need the same state and bump: use the flags that the first prints.
                                 The new cluster has a new cluster ID, so it rejects members of the old one.
                                 """)
                         .examples("""
@@ -57,16 +55,8 @@ final class RestoreCommand {
                         BackupFlags.TIMELINE,
                         BackupFlags.IDENTITY_FILE,
                         Flag.flag("dry-run", "only show what would be restored, and test the decryption key"),
-                        Flag.of(
-                                "bump-revision",
-                                Kind.COUNT,
-                                "0",
-                                "amount to add to the revision (default: far above the old cluster's)"),
-                        Flag.of(
-                                "mark-compacted",
-                                Kind.SWITCH,
-                                "true",
-                                "mark the history as compacted after a revision bump")));
+                        BumpFlags.BUMP_REVISION,
+                        BumpFlags.MARK_COMPACTED));
     }
 
     private static int run(Invocation call, Tools tools) throws IOException {
@@ -74,15 +64,12 @@ final class RestoreCommand {
         var target = BackupFlags.targetAnd(call).get(0);
         var now = call.execution().host().now();
         var recoveryTarget = recoveryTarget(flags, now);
-        boolean bumps = !flags.isGiven("bump-revision") || flags.number("bump-revision") != 0;
-        if (flags.isGiven("mark-compacted") && flags.is("mark-compacted") != bumps) {
-            throw CommandFailure.badArguments("the history is marked as compacted unless --bump-revision is 0");
-        }
+        var given = BumpFlags.given(flags);
         var member = MemberFlags.newMember(flags);
         tools.maintenance().requireRestorable(member);
         try (var backup = tools.backup(target)) {
             var plan = backup.plan(recoveryTarget, flags.text("timeline"));
-            long bump = flags.isGiven("bump-revision") ? flags.number("bump-revision") : plan.defaultBump();
+            long bump = given.orElseGet(() -> plan.defaultBump(now));
             describe(plan, bump, now).forEach(call.output()::line);
             if (flags.is("dry-run")) {
                 call.output().print("Dry run: nothing was written.");
@@ -168,11 +155,7 @@ final class RestoreCommand {
         if (bump != 0) {
             lines.add("The new cluster starts at revision " + (reached.revision() + bump) + ".");
         }
-        long members = Stream.of(member.get(Setting.INITIAL_CLUSTER).split(",", -1))
-                .map(pair -> pair.split("=", 2)[0])
-                .distinct()
-                .count();
-        if (members == 1) {
+        if (MemberFlags.isAlone(member)) {
             lines.add("Next: start the member on this data directory.");
         } else {
 

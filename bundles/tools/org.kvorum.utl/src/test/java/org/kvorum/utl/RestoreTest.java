@@ -60,10 +60,16 @@ class RestoreTest {
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data))
                 .contains("Restored revision 3 at ", "Next: start the member");
 
+        long seen;
         try (var server = KvorumServer.start(Members.in(data))) {
             assertThat(Members.get(server, "key")).isEqualTo("2");
-            assertThat(Members.put(server, "key", "3")).isGreaterThan(1_000_000_003);
+            seen = Members.put(server, "key", "3");
+            assertThat(seen).isGreaterThan(1_000_000_003);
         }
+        // The backup has no trace of the first restore.
+        succeeds("restore", "--from", target(), "--latest", "--data-dir", directory.resolve("again"));
+        assertThat(fails(1, "hashkv", directory.resolve("again"), "--rev", seen))
+                .contains("has been compacted");
         assertThat(fails(1, "restore", target(), "--latest", "--data-dir", data))
                 .contains("is not empty");
     }

@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,9 +67,87 @@ class SnapshotTest {
     }
 
     @Test
+    void eachRestoreOfOneMemberContinuesAboveAllEarlierRevisions() {
+        long seen = 100;
+        for (var name : List.of("first", "second")) {
+            var restored = directory.resolve(name);
+            succeeds("snapshot", "restore", snapshot, "--data-dir", restored);
+
+            assertThat(fails(1, "hashkv", restored, "--rev", seen)).contains("has been compacted");
+            try (var server = KvorumServer.start(Members.in(restored))) {
+                assertThat(Members.get(server, "key")).isEqualTo("value");
+                seen = Members.put(server, "next", "value");
+            }
+        }
+    }
+
+    @Test
+    void bumpOfZeroKeepsTheRevision() {
+        succeeds("snapshot", "restore", snapshot, "--data-dir", data, "--bump-revision=0");
+
+        assertThat(revision(data)).isEqualTo(2);
+    }
+
+    @Test
+    void severalMembersAgreeOnTheFirstBumpAndAskForTheSecond() throws IOException {
+        var elsewhere = Files.copy(
+                snapshot, Files.createDirectory(directory.resolve("host")).resolve("copy.db"));
+        var first = List.of(
+                restoreMember(snapshot, 1, "a1"), restoreMember(snapshot, 2, "a2"), restoreMember(elsewhere, 3, "a3"));
+        assertThat(first).extracting(SnapshotTest::clusterId).containsOnly(clusterId(first.getFirst()));
+        assertThat(List.of("a1", "a2", "a3"))
+                .extracting(name -> revision(directory.resolve(name)))
+                .containsOnly(1_000_000_002L);
+
+        assertThat(restoreMember(snapshot, 3, "b3", "--initial-cluster-token=second").code())
+                .isEqualTo(128);
+        var refused = restoreMember(snapshot, 1, "b1");
+        assertThat(refused.code()).isEqualTo(128);
+        assertThat(directory.resolve("b1")).doesNotExist();
+
+        var amount = find("--bump-revision (\\d+)", refused.errors());
+        var second = restoreMember(snapshot, 1, "b1", "--bump-revision=" + amount);
+        assertThat(revision(directory.resolve("b1"))).isGreaterThan(2_000_000_000);
+        assertThat(clusterId(second))
+                .isNotEqualTo(clusterId(first.getFirst()))
+                .isEqualTo(clusterId(restoreMember(snapshot, 2, "b2", "--bump-revision=" + amount)));
+    }
+
+    @Test
+    void severalMembersAskForTheBumpIfTheyCannotRecordIt() throws IOException {
+        Files.createDirectory(directory.resolve(".kvorum-restores"));
+
+        assertThat(restoreMember(snapshot, 1, "a1").errors()).contains("cannot find out", "--bump-revision ");
+        assertThat(restoreMember(snapshot, 1, "a1", "--bump-revision=5").code()).isZero();
+    }
+
+    private Outcome restoreMember(Path file, int number, String name, String... flags) {
+        var words = new ArrayList<Object>(List.of("snapshot", "restore", file, "--data-dir", directory.resolve(name)));
+        words.add("--name=m" + number);
+        words.add("--initial-advertise-peer-urls=http://127.0.0.1:" + number);
+        words.add("--initial-cluster=m1=http://127.0.0.1:1,m2=http://127.0.0.1:2,m3=http://127.0.0.1:3");
+        words.addAll(List.of(flags));
+        return Outcome.of(words.toArray());
+    }
+
+    private static String clusterId(Outcome restore) {
+        return find("\"cluster-id\": \"(\\w+)", restore.errors());
+    }
+
+    private static long revision(Path data) {
+        return Long.parseLong(find("\"revision\":(\\d+)", succeeds("snapshot", "status", data, "-w", "json")));
+    }
+
+    private static String find(String pattern, String text) {
+        var matcher = Pattern.compile(pattern).matcher(text);
+        assertThat(matcher.find()).as(text).isTrue();
+        return matcher.group(1);
+    }
+
+    @Test
     void aRefusedRestoreLeavesNothing() throws IOException {
-        assertThat(fails(128, "snapshot", "restore", snapshot, "--data-dir", data, "--bump-revision=1"))
-                .contains("--mark-compacted required");
+        assertThat(fails(128, "snapshot", "restore", snapshot, "--data-dir", data, "--mark-compacted=false"))
+                .contains("unless --bump-revision is 0");
         assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data, "--name=unknown"))
                 .contains("couldn't find local name");
         var content = Files.readAllBytes(snapshot);

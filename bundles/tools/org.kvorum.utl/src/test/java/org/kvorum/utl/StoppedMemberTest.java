@@ -58,7 +58,7 @@ class StoppedMemberTest {
         assertThat(succeeds("hashkv", data())).isEqualTo(hash);
 
         var copy = directory.resolve("copy");
-        succeeds("snapshot", "restore", data(), "--data-dir", copy);
+        succeeds("snapshot", "restore", data(), "--data-dir", copy, "--bump-revision=0");
         assertThat(succeeds("hashkv", copy.resolve("member/snap/db"))).isEqualTo(hash);
         try (var server = KvorumServer.start(Members.in(data()).engine(engine))) {
             assertThat(Members.get(server, "key")).isEqualTo("needle");

@@ -44,7 +44,6 @@ class OfflineToolTest {
             for (var words : List.of(
                     "snapshot status backup.db -w table",
                     "snapshot status backup.db -w json",
-                    "snapshot restore backup.db --mark-compacted",
                     "hashkv copy.db --rev 4 -w fields",
                     "hashkv copy.db --rev 2",
                     "migrate --target-version 3.8 --data-dir " + data)) {
@@ -139,8 +138,8 @@ class OfflineToolTest {
         var commands = List.of(
                 "snapshot restore backup.db --data-dir ./three/ --bump-revision 10 --mark-compacted --initial-cluster"
                         + " default=http://localhost:2380,b=http://localhost:2,c=http://localhost:3,c=http://localhost:4",
-                "snapshot restore backup.db --data-dir one",
-                "snapshot restore backup.db --data-dir one",
+                "snapshot restore backup.db --data-dir one --bump-revision 0",
+                "snapshot restore backup.db --data-dir one --bump-revision 0",
                 "snapshot restore backup.db --initial-cluster"
                         + " default=http://localhost:2380,b=http://localhost:2380",
                 "snapshot status backup.db",

@@ -4,10 +4,12 @@ package org.kvorum.api.backup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.offline.RevisionBump;
 import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
@@ -17,12 +19,6 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface BackupRepository extends AutoCloseable {
-    /**
-     * How far a restored cluster begins above {@link Plan#lastRevision} by default, because clients may have seen later
-     * revisions than the backup has. etcd recommends this number.
-     */
-    long REVISION_MARGIN = 1_000_000_000;
-
     /**
      * Returns all timelines, oldest first; empty if the target has no backup. Reads only names, so it needs no key.
      *
@@ -98,13 +94,14 @@ public interface BackupRepository extends AutoCloseable {
             writers = Set.copyOf(writers);
         }
 
-        /** Returns an increase that leads at least {@link #REVISION_MARGIN} above {@link #lastRevision}. */
-        public long defaultBump() {
+        /**
+         * Returns an increase that leads to the {@linkplain RevisionBump#byClock clock}, and at least
+         * {@link RevisionBump#MARGIN} above {@link #lastRevision}. All members need the same one.
+         */
+        public long defaultBump(Instant now) {
+            long revision = Math.max(end.revision(), snapshot.at().revision());
             return Math.max(
-                            0,
-                            lastRevision
-                                    - Math.max(end.revision(), snapshot.at().revision()))
-                    + REVISION_MARGIN;
+                    RevisionBump.byClock(revision, now), Math.max(0, lastRevision - revision) + RevisionBump.MARGIN);
         }
     }
 

@@ -27,8 +27,10 @@ public interface KvStoreFactory {
      * Raises the revision in a backend on which no store is open, and schedules a compaction of all history before it.
      * Writes the same records as {@code etcdutl snapshot restore --bump-revision --mark-compacted}.
      *
-     * @return the revision before
      * @throws IllegalArgumentException if the amount is not positive, or the revision would overflow
      */
-    long bumpRevision(Backend backend, long amount);
+    void bumpRevision(Backend backend, long amount);
+
+    /** Returns the revision in a backend, without building the index. */
+    long revision(Backend backend);
 }

@@ -4,6 +4,7 @@ package org.kvorum.api.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
@@ -34,10 +35,14 @@ public interface OfflineTools {
      *
      * @param database a database file without a digest, on the file system of the data directory. It is moved there
      * @param member its name, directories, peer URLs, initial cluster and token
-     * @param bumpRevision how much to add to the revision; if not 0, all history before is marked as compacted
+     * @param bump returns how much to add to the revision of the database; if not 0, all history before is marked as
+     *     compacted. It may throw, to refuse the restore
+     * @param bumpInClusterId whether the cluster ID depends on that amount, unlike etcdutl's. Members that were
+     *     restored with different amounts then reject each other
      * @throws IOException if the member has data already, or a file cannot be written
      */
-    RestoredCluster restore(Path database, MemberSettings member, long bumpRevision) throws IOException;
+    RestoredCluster restore(Path database, MemberSettings member, LongUnaryOperator bump, boolean bumpInClusterId)
+            throws IOException;
 
     /**
      * Like {@link #restore}, but with a cluster ID that differs from the one that etcd computes, so that members of the
@@ -53,9 +58,9 @@ public interface OfflineTools {
     /**
      * The cluster that a restored member belongs to.
      *
-     * @param revision that of the database before a bump; 0 without a bump
+     * @param revision that of the database before the bump
      */
-    record RestoredCluster(long clusterId, List<MemberInfo> members, long revision) {
+    record RestoredCluster(long clusterId, List<MemberInfo> members, long revision, long bump) {
         public RestoredCluster {
             members = List.copyOf(members);
         }

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupException;
-import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.BackupRepository.Verification;
 import org.kvorum.api.backup.RecoveryTarget;
@@ -22,6 +21,7 @@ import org.kvorum.api.backup.TimelineLister;
 import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
+import org.kvorum.api.offline.RevisionBump;
 import org.kvorum.backup.format.CorruptObjectException;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
@@ -167,7 +167,7 @@ public final class MemberReader {
     }
 
     /**
-     * Returns a timeline and its ancestors, as far as a revision names only one state in them. A fork uses the
+     * Returns a timeline and its ancestors, as far as a revision names only one state in them. A fork may use the
      * revisions of its parent again, and so does a restore without the default bump.
      */
     private List<TimelineName> withUniqueRevisions(TimelineName timeline, List<TimelineName> all) throws IOException {
@@ -180,7 +180,7 @@ public final class MemberReader {
                     .summaryStatistics();
             if (i + 1 < lineage.size()
                     && lineage.get(i + 1).origin() == Timeline.Origin.RESTORED
-                    && (revisions.getCount() == 0 || lowest - revisions.getMax() < BackupRepository.REVISION_MARGIN)) {
+                    && (revisions.getCount() == 0 || lowest - revisions.getMax() < RevisionBump.MARGIN)) {
                 return lineage.subList(i + 1, lineage.size());
             }
             lowest = revisions.getCount() == 0 ? lowest : revisions.getMin();

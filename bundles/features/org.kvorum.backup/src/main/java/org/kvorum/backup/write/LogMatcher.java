@@ -4,6 +4,7 @@ package org.kvorum.backup.write;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.backup.format.Anchor;
 import org.kvorum.backup.format.TimelineName;
@@ -27,9 +28,12 @@ final class LogMatcher {
 
     private final KvorumMember member;
     private final Backlog backlog;
+    private final Predicate<Anchor> lost;
     private final Map<String, CatchUp> catchUps = new HashMap<>();
 
-    LogMatcher(KvorumMember member, Backlog backlog) {
+    /** @param lost whether an entry from before the backlog is known to be another history's */
+    LogMatcher(KvorumMember member, Backlog backlog, Predicate<Anchor> lost) {
+        this.lost = lost;
         this.member = member;
         this.backlog = backlog;
     }
@@ -50,7 +54,7 @@ final class LogMatcher {
         }
         var own = backlog.from(head.index(), 0);
         if (own.isEmpty()) {
-            return Match.GONE;
+            return lost.test(head) ? Match.DIFFERENT : Match.GONE;
         }
         return Anchor.of(own.get(0).entry()).equals(head) ? Match.SAME : Match.DIFFERENT;
     }

@@ -25,6 +25,7 @@ import org.kvorum.command.Envelope;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.Fork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,11 @@ final class OwnTimeline {
 
     private List<TimelineName> all = List.of();
     private @Nullable Ancestry ancestry;
+
+    /**
+     * Where {@code --force-new-cluster} has left the old log, if the member had no timeline since then at its start.
+     */
+    private @Nullable Fork fork;
 
     /** The snapshots, and the chunks since the newest usable one; {@code null} without a timeline. */
     private volatile @Nullable Contents recent;
@@ -78,7 +84,11 @@ final class OwnTimeline {
     OwnTimeline(BackupContext context, Catalog catalog) {
         this.context = context;
         this.catalog = catalog;
-        this.tracker = new TimelineTracker(context, catalog);
+        this.tracker = new TimelineTracker(context, catalog, this::wasLostByFork);
+    }
+
+    private boolean wasLostByFork(Anchor entry) {
+        return fork != null && entry.term() != 0 && fork.lacks(entry.index(), entry.term());
     }
 
     /** Returns what is known of the timeline; any thread. */
@@ -99,9 +109,9 @@ final class OwnTimeline {
     Ancestry ancestry() throws IOException {
         if (ancestry == null) {
             var read = Ancestry.read(context.environment().disk(), context.settings());
-            if (context.settings().get(Setting.FORCE_NEW_CLUSTER) && read.origin() != Origin.RESTORED) {
-                // The log may still match, but the lost members could come back and continue it in another way.
-                // That stays true after a restart without the flag.
+            fork = Fork.read(context.environment().disk(), context.settings().ownDirectory())
+                    .orElse(null);
+            if (fork != null && read.origin() != Origin.RESTORED) {
                 read = new Ancestry(
                         Origin.FORKED, read.parent(), read.target(), read.object(), read.overlaps(), read.lost());
                 save(read);
@@ -380,6 +390,9 @@ final class OwnTimeline {
                 timeline.object(),
                 false,
                 ancestry().lost()));
+        if (fork != null) {
+            Fork.delete(context.environment().disk(), context.settings().ownDirectory());
+        }
         LOG.atInfo()
                 .addKeyValue("target", catalog.url())
                 .addKeyValue("timeline", timeline.id())

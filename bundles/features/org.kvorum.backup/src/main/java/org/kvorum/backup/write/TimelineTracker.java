@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.kvorum.api.backup.Position;
 import org.kvorum.backup.format.Anchor;
 import org.kvorum.backup.format.Catalog;
@@ -40,10 +41,10 @@ final class TimelineTracker {
     /** The timelines of other histories, by id. */
     private final Set<String> foreign = new HashSet<>();
 
-    TimelineTracker(BackupContext context, Catalog catalog) {
+    TimelineTracker(BackupContext context, Catalog catalog, Predicate<Anchor> lost) {
         this.context = context;
         this.catalog = catalog;
-        this.matching = new LogMatcher(context.member(), context.backlog());
+        this.matching = new LogMatcher(context.member(), context.backlog(), lost);
     }
 
     boolean isForeign(TimelineName timeline) {

@@ -102,19 +102,22 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public void export(MemberSettings member, Path database) throws IOException {
-        read(member, true, state -> {
-            try (var view = state.backend().view();
-                    var snapshot = parts.databases().snapshot(view, Bucket.all());
-                    var file = parts.environment().disk().openForWriting(database)) {
-                var buffer = ByteBuffer.allocate(COPY_BYTES);
-                long position = 0;
-                for (int count = snapshot.read(buffer); 0 <= count; count = snapshot.read(buffer.clear())) {
-                    file.write(buffer.flip(), position);
-                    position += count;
-                }
-                return position;
+        read(member, true, state -> export(parts, state.backend(), database));
+    }
+
+    /** Writes a backend to a new database file, and returns its size. */
+    static long export(MemberParts parts, Backend backend, Path database) throws IOException {
+        try (var view = backend.view();
+                var snapshot = parts.databases().snapshot(view, Bucket.all());
+                var file = parts.environment().disk().openForWriting(database)) {
+            var buffer = ByteBuffer.allocate(COPY_BYTES);
+            long position = 0;
+            for (int count = snapshot.read(buffer); 0 <= count; count = snapshot.read(buffer.clear())) {
+                file.write(buffer.flip(), position);
+                position += count;
             }
-        });
+            return position;
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.Membership;
@@ -42,7 +43,6 @@ final class NewMember {
     private final ServerSettings options;
     private final InitialCluster cluster;
     private final Path making;
-    private long revisionBeforeBump;
 
     /**
      * Checks the settings and the directory, and changes nothing.
@@ -73,36 +73,40 @@ final class NewMember {
      * @param timeline the content of {@link OfflineTools#TIMELINE_FILE}
      * @param pendingReplacements the members that the cluster waits for
      */
-    record NewHistory(long clusterId, String timeline, List<MemberInfo> pendingReplacements) {}
+    record NewHistory(String timeline, List<MemberInfo> pendingReplacements) {}
+
+    record Result(OfflineTools.RestoredCluster cluster, List<String> droppedAlarms) {}
 
     InitialCluster cluster() {
         return cluster;
     }
 
-    /** Returns the revision that {@link #restore} has bumped; 0 if it has not. */
-    long revisionBeforeBump() {
-        return revisionBeforeBump;
-    }
-
     /**
      * The log gets its name last: with it, but without its snapshot, a leader would send new members no data.
      *
-     * @param history {@code null} for the IDs and the state that etcdutl gives
-     * @return the alarms that were dropped
+     * @param bump returns the amount for the revision of the database
+     * @param clusterId returns the ID for that amount
+     * @param history {@code null} for the state that etcdutl gives
      */
-    List<String> restore(Path database, long bumpRevision, @Nullable NewHistory history) throws IOException {
+    Result restore(Path database, LongUnaryOperator bump, LongUnaryOperator clusterId, @Nullable NewHistory history)
+            throws IOException {
         var changes = cluster.members().stream()
                 .map(parts.memberships()::bootstrapChange)
                 .toList();
         var bootstrap = BootstrapEntries.of(changes);
         var dropped = new ArrayList<String>();
         Snapshot snapshot;
+        OfflineTools.RestoredCluster restored;
         // With the page hint file, the first start need not check the database again before it reads the keys.
         disk.createDirectories(options.ownDirectory());
         try (var backend = LogReplay.openBackend(
                 parts,
                 Offline.openStore(parts, database, parts.hints().apply(disk, options.ownDirectory())),
                 new InlineLoop())) {
+            long revision = parts.stores().revision(backend);
+            long amount = bump.applyAsLong(revision);
+            restored = new OfflineTools.RestoredCluster(
+                    clusterId.applyAsLong(amount), cluster.members(), revision, amount);
             if (history != null) {
                 dropped.addAll(new Alarms(backend, Metrics.none()).dropAll());
             }
@@ -111,12 +115,12 @@ final class NewMember {
                     changes,
                     history == null ? List.of() : history.pendingReplacements,
                     bootstrap.hardState(),
-                    bumpRevision);
+                    amount);
         } catch (StorageException | IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
         Offline.sync(disk, database);
-        writeLog(bootstrap, snapshot, history == null ? cluster.clusterId() : history.clusterId);
+        writeLog(bootstrap, snapshot, restored.clusterId());
         SmallFiles.replace(disk, new EngineRecord(disk, options.ownDirectory()).restoredMark(), "");
         if (history != null) {
             SmallFiles.replace(disk, options.ownDirectory().resolve(OfflineTools.TIMELINE_FILE), history.timeline);
@@ -134,7 +138,7 @@ final class NewMember {
         disk.syncDirectory(log);
         EngineStores.deleteRecursively(disk, making);
         disk.syncDirectory(log);
-        return dropped;
+        return new Result(restored, dropped);
     }
 
     /** Gives the database the new members and the position in the new log. Returns the snapshot for that position. */
@@ -163,7 +167,7 @@ final class NewMember {
             membership.apply(parts.memberships().pendingReplacement(awaited.id()));
         }
         if (bumpRevision != 0) {
-            revisionBeforeBump = parts.stores().bumpRevision(backend, bumpRevision);
+            parts.stores().bumpRevision(backend, bumpRevision);
         }
         backend.applied(start.commit(), start.term());
         return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);

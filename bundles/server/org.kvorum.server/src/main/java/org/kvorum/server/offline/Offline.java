@@ -4,10 +4,12 @@ package org.kvorum.server.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget.Share;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.storage.Hints;
@@ -40,11 +42,16 @@ public record Offline(MemberParts parts, @Nullable InitialCluster initialMembers
     }
 
     @Override
-    public RestoredCluster restore(Path database, MemberSettings member, long bumpRevision) throws IOException {
+    public RestoredCluster restore(
+            Path database, MemberSettings member, LongUnaryOperator bump, boolean bumpInClusterId) throws IOException {
         var restored = new NewMember(parts, member);
-        restored.restore(database, bumpRevision, null);
         var cluster = restored.cluster();
-        return new RestoredCluster(cluster.clusterId(), cluster.members(), restored.revisionBeforeBump());
+        return restored.restore(
+                        database,
+                        bump,
+                        amount -> bumpInClusterId ? cluster.newClusterId(amount) : cluster.clusterId(),
+                        null)
+                .cluster();
     }
 
     @Override
@@ -52,15 +59,16 @@ public record Offline(MemberParts parts, @Nullable InitialCluster initialMembers
             Path database, MemberSettings member, long bumpRevision, long salt, String timeline) throws IOException {
         var restored = new NewMember(parts, member);
         // A lone member that is emptied again restores the same state, but must not meet its earlier learners.
-        var history = initialMembers == null
-                ? new NewMember.NewHistory(restored.cluster().newClusterId(salt), timeline, List.of())
-                : new NewMember.NewHistory(
-                        initialMembers.newClusterId(parts.environment().random().nextLong()),
-                        timeline,
-                        initialMembers.members().stream()
-                                .filter(initialMember -> !initialMember.name().equals(member.get(Setting.NAME)))
-                                .toList());
-        return restored.restore(database, bumpRevision, history);
+        long clusterId = initialMembers == null
+                ? restored.cluster().newClusterId(salt)
+                : initialMembers.newClusterId(parts.environment().random().nextLong());
+        var others = initialMembers == null
+                ? List.<MemberInfo>of()
+                : initialMembers.members().stream()
+                        .filter(initialMember -> !initialMember.name().equals(member.get(Setting.NAME)))
+                        .toList();
+        return restored.restore(database, _ -> bumpRevision, _ -> clusterId, new NewMember.NewHistory(timeline, others))
+                .droppedAlarms();
     }
 
     /** Opens a database with a small cache, which fits beside those of a running member. */

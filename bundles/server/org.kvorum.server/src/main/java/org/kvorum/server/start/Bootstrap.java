@@ -15,14 +15,17 @@ import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
-import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Hints;
+import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
+import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftLog;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.cluster.ClusterVersions;
@@ -312,24 +315,7 @@ public final class Bootstrap {
         changes.add(created::keep);
         changes.add(content.wal()::sync);
         if (options.get(Setting.FORCE_NEW_CLUSTER)) {
-            var own = new MemberInfo(
-                    identity.memberId(),
-                    options.name(),
-                    options.get(Setting.INITIAL_ADVERTISE_PEER_URLS),
-                    List.of(),
-                    false);
-            ForcedCluster.refuseIf(membership.isRemoved(own.id()), own);
-            var forced = new ForcedCluster(
-                    parts.memberships(),
-                    own,
-                    content,
-                    start,
-                    Math.max(content.hardState().commit(), applied));
-            changes.add(forced::write);
-            changes.add(new FindingFile(disk, options)::delete);
-            // After a crash before this step, the next start forces the cluster again. No member was added meanwhile.
-            changes.add(new ForcedFile(disk, options)::create);
-            content = forced.content();
+            requireNotRemoved(identity.memberId(), membership, content);
         }
         changes.add(() -> files.stores().keepOnly(found.name()));
         changes.add(() -> choice.settle(files));
@@ -350,6 +336,27 @@ public final class Bootstrap {
                 choice.isMigrating(),
                 older.versionInLog(),
                 this::accept);
+    }
+
+    /** The ID of a removed member is never accepted again, so a cluster that it forces would have no voter. */
+    private static void requireNotRemoved(long id, Membership membership, WalRecovery log) {
+        if (membership.isRemoved(id)
+                || log.entries().stream()
+                        .takeWhile(entry -> entry.index() <= log.hardState().commit())
+                        .anyMatch(entry -> removes(entry, id))) {
+            throw new StartException(
+                    "cannot use --force-new-cluster: member " + Long.toHexString(id)
+                            + " has been removed from its cluster; use the data directory of another member, or restore a snapshot");
+        }
+    }
+
+    /** Returns whether an entry removes a member. */
+    public static boolean removes(Entry entry, long id) {
+        if (entry.type() != EntryType.CONF_CHANGE) {
+            return false;
+        }
+        var change = RaftCodec.decodeConfChange(entry.data());
+        return change.type() == ConfChangeType.REMOVE_NODE && change.nodeId() == id;
     }
 
     /** Returns the log in memory with these contents. */

@@ -13,6 +13,8 @@ import org.kvorum.support.SmallFiles;
  * without the flag deletes the file. All methods block.
  */
 public record ForcedFile(Disk disk, ServerSettings options) {
+    private static final String TEXT = "--force-new-cluster is ignored while the file 'forced' exists\n";
+
     public Path path() {
         return options.ownDirectory().resolve("forced");
     }
@@ -25,9 +27,33 @@ public record ForcedFile(Disk disk, ServerSettings options) {
     public void create() throws IOException {
         if (!exists()) {
             disk.createDirectories(options.ownDirectory());
-            SmallFiles.replace(disk, path(), "--force-new-cluster is ignored while this file exists\n");
+            SmallFiles.replace(disk, path(), TEXT);
             disk.syncDirectory(options.ownDirectory());
         }
+    }
+
+    private Path unfinished() {
+        return options.ownDirectory().resolve("forcing");
+    }
+
+    /**
+     * Returns whether a start has begun to force a cluster and has not finished. The next one must, even without the
+     * flag.
+     */
+    public boolean isUnfinished() throws IOException {
+        return disk.exists(unfinished());
+    }
+
+    /** Call this before the first change that only a forced cluster may have. */
+    public void begin() throws IOException {
+        SmallFiles.replace(disk, unfinished(), TEXT);
+        disk.syncDirectory(options.ownDirectory());
+    }
+
+    /** Creates the file after {@link #begin}. */
+    public void finish() throws IOException {
+        disk.rename(unfinished(), path());
+        disk.syncDirectory(options.ownDirectory());
     }
 
     /** Deletes the file durably, if it exists. */

@@ -150,6 +150,11 @@ public final class StoppedMember implements AutoCloseable {
         return recovered().content();
     }
 
+    /** Returns the snapshot before the first entry of {@link #log}. */
+    public WalSnapshot start() throws IOException {
+        return recovered().start();
+    }
+
     private RecoveredLog recovered() throws IOException {
         if (log == null) {
             if (!parts.wals().exists(disk, options.wal())) {

@@ -167,7 +167,7 @@ class OfflineTest {
     @Test
     void restoreRaisesTheRevisionAndRefusesASecondTime() throws IOException {
         putKeys(5);
-        offline.restore(FILE, MEMBER, 1000);
+        offline.restore(FILE, MEMBER, _ -> 1000, false);
 
         assertThat(environment.disk().exists(FILE)).isFalse();
         try (var state = offline.open(RESTORED)) {
@@ -175,7 +175,7 @@ class OfflineTest {
             assertThat(state.revision()).isEqualTo(1006);
             assertThat(state.store().compactRevision()).isEqualTo(1006);
         }
-        assertThatThrownBy(() -> offline.restore(FILE, MEMBER, 0)).hasMessageContaining("is not empty");
+        assertThatThrownBy(() -> offline.restore(FILE, MEMBER, _ -> 0, false)).hasMessageContaining("is not empty");
     }
 
     @Test
@@ -188,7 +188,7 @@ class OfflineTest {
             var small = new Offline(parts.with(new SmallLogs(parts.wals())));
             environment.disk().cutPowerAfter(failures);
             try {
-                small.restore(FILE, MEMBER, 0);
+                small.restore(FILE, MEMBER, _ -> 0, false);
                 done = true;
             } catch (PowerFailure | IOException e) {
                 assertThat(environment.disk().isPowerOff()).isTrue();
@@ -198,7 +198,7 @@ class OfflineTest {
             var log = new ServerSettings(MEMBER).wal();
             if (!done && !parts.wals().exists(environment.disk(), log)) {
                 environment.disk().setContent(FILE, snapshot);
-                small.restore(FILE, MEMBER, 0);
+                small.restore(FILE, MEMBER, _ -> 0, false);
             }
             assertThat(parts.wals().newestSnapshot(environment.disk(), log, 9).map(WalSnapshot::index))
                     .contains(2L);

@@ -138,8 +138,11 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
 
     private void verify(SurvivingMember survivor, Observation now) {
         var name = survivor.member().name();
-        long revision = survivor.observation().status().revision();
-        if (now.id() != survivor.member().id() || now.status().revision() < revision) {
+        var before = survivor.observation().status();
+        // Kvorum bumps the revision, so only the log index shows an old copy of its data.
+        if (now.id() != survivor.member().id()
+                || now.status().revision() < before.revision()
+                || now.status().appliedIndex() < before.appliedIndex()) {
             throw new CommandFailure(
                     CommandFailure.ERROR,
                     "the server at " + now.endpoint() + " does not have the data of " + name
@@ -167,7 +170,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
                         + " an empty data directory and the flags that this prints, and run 'member promote ID'."
                         + " Even with --auto-repair, an empty member joins automatically only if --members-file"
                         + " lists it.");
-        say("  6. ", "Restart the clients that watch or cache keys: they may have seen revisions that are lost.");
+        say("  6. ", "If it runs etcd, restart the clients that watch or cache keys: etcd uses lost revisions again.");
     }
 
     /** Prints a warning, and returns whether the operator types yes. */
