@@ -10,7 +10,7 @@ import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
 
-/** Reads the changes of one key from a watch, which is the only way to learn of its deletions. */
+/** Reads the changes of keys from a watch, which is the only way to learn of their deletions. */
 final class KeyChanges {
     /** A server ignores a request for progress while the watch is behind, so the request is retried. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(50);

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.history;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -11,6 +14,7 @@ import java.util.stream.Stream;
 import org.kvorum.admin.AdminException;
 import org.kvorum.admin.history.KeysAt.Source;
 import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.proto.mvccpb.Event;
 
 /**
  * Brings a range of keys back to an earlier revision, by new writes. The caller makes a plan, shows it, keeps the
@@ -24,6 +28,12 @@ public final class Undo {
     private final HistoryReader history;
     private final LeaseLookup leases;
     private final UndoPolicy policy;
+
+    /** The keys that were deleted between {@code unchangedSince} and the plan. A range read does not show when. */
+    private final Set<ByteString> deleted = new HashSet<>();
+
+    /** Whether a compaction has removed some of these deletions. */
+    private boolean deletionsUnknown;
 
     /**
      * The steps from the current keys back to those of an earlier revision.
@@ -40,12 +50,17 @@ public final class Undo {
      *
      * @param onlyDeleted whether to leave all keys that exist now as they are
      * @param withoutLease whether to write a key whose lease has ended, without a lease
-     * @param unchangedSince a key that was written after this revision is a conflict
+     * @param unchangedSince a key that was written or deleted after this revision is a conflict
      */
     public Undo(HistoryReader history, boolean onlyDeleted, boolean withoutLease, long unchangedSince) {
         this.history = history;
         this.leases = new LeaseLookup(history.calls());
-        this.policy = new UndoPolicy(onlyDeleted, withoutLease, unchangedSince, leases::lives);
+        this.policy = new UndoPolicy(
+                onlyDeleted,
+                withoutLease,
+                unchangedSince,
+                key -> deletionsUnknown || deleted.contains(key),
+                leases::lives);
     }
 
     /**
@@ -78,10 +93,25 @@ public final class Undo {
         // The first page may take minutes, in which a current revision would get old.
         var oldPairs = old.iterator();
         var current = history.at(history.currentRevision(), Source.HISTORY);
+        readDeletions(current.revision());
         var steps = Differences.between(oldPairs, current.iterator())
                 .map(policy::stepFor)
                 .flatMap(Optional::stream);
         return new Plan(old.revision(), current.revision(), steps, old::isInBackup);
+    }
+
+    private void readDeletions(long upTo) {
+        long since = policy.unchangedSince();
+        if (since < upTo) {
+            // A compaction at a revision may remove the deletions of that revision, so the watch begins one earlier.
+            long compacted = KeyChanges.read(history, since, upTo, event -> {
+                if (event.getType() == Event.EventType.DELETE
+                        && since < event.getKv().getModRevision()) {
+                    deleted.add(event.getKv().getKey());
+                }
+            });
+            deletionsUnknown = compacted != 0;
+        }
     }
 
     /**

@@ -25,7 +25,7 @@ public record UndoStep(Action action, Difference difference, long lease) {
         DELETE,
         /** Leaves a key as it is, because its lease is gone. */
         SKIP,
-        /** Leaves a key as it is, because it was written after {@code --unchanged-since}. */
+        /** Leaves a key as it is, because it may have changed after {@code --unchanged-since}. */
         CONFLICT;
 
         /** Returns the name of the action, for an operator. */

@@ -46,7 +46,11 @@ final class UndoPolicyTest {
     void eachDifferenceHasItsStep(
             @Nullable String old, @Nullable String now, @Nullable String flag, @Nullable String step) {
         var policy = new UndoPolicy(
-                "only-deleted".equals(flag), "without-lease".equals(flag), Long.MAX_VALUE, id -> id == LIVING);
+                "only-deleted".equals(flag),
+                "without-lease".equals(flag),
+                Long.MAX_VALUE,
+                _ -> false,
+                id -> id == LIVING);
 
         assertThat(policy.stepFor(new Difference(ByteString.copyFromUtf8("k"), pair(old), pair(now)))
                         .map(decided -> decided.action() + "@" + decided.lease()))

@@ -42,7 +42,8 @@ final class UndoReport {
                     ? ", which no longer exists"
                     : ", which no longer exists: written without it";
             var note = step.action() == Action.CONFLICT
-                    ? "it was modified after --unchanged-since"
+                    ? (step.difference().second() == null ? "it may have been deleted" : "it was modified")
+                            + " after --unchanged-since"
                     : facts + (step.lostLease() ? lease : "");
             line(step.action().words(), step, note);
         }

@@ -105,6 +105,21 @@ abstract class HistoryContract {
     }
 
     @Test
+    void aContinuedUndoLeavesWhatWasDeletedAfterTheFirstListing() {
+        var ctl = ctl();
+        ctl.ok("put jd/1 old", "put jd/2 old", "put jd/3 old");
+        long then = ctl.revision();
+        ctl.ok("put jd/1 corrupt", "del jd/2", "del jd/3");
+        var flags = "--to-revision " + then + " --unchanged-since " + ctl.revision();
+        // The first run has restored jd/2.
+        ctl.ok("put jd/2 old", "del jd/1", "del jd/2");
+
+        assertThat(ctl.fails(10, "undo --prefix jd/ --yes " + flags))
+                .contains("conflict  jd/1", "conflict  jd/2", "Undone: 1 key.", "not written: 2 keys");
+        assertThat(ctl.state("jd/")).isEqualTo("jd/3 old");
+    }
+
+    @Test
     void aKeyGetsItsLeaseOrIsSkipped() {
         var ctl = ctl();
         var living = ctl.grant();

@@ -132,6 +132,9 @@ final class HistoryOfMemberTest extends HistoryContract {
             assertThat(ctl.ok("diff 2 3 --brief")).endsWith("\nchanged k/0 (1 B -> 7 B)\n");
             assertThat(ctl.ok("undo --prefix k/ --dry-run --to " + time))
                     .contains("Revision 2 is compacted.", "To restore: 100.");
+            assertThat(ctl.fails(10, "undo --prefix k/ --yes --to-revision 2 --unchanged-since 3"))
+                    .as("the deletions since then are compacted")
+                    .contains("not written: 100 keys");
             anotherTargetWaitsForTheLastPage(first);
         }
         Files.delete(directory.resolve("data/member/kvorum/times"));
