@@ -237,8 +237,7 @@ public final class OperatorSearch implements Search {
         if (!lost.isEmpty()) {
             return Optional.of("acknowledged writes have left the data directories: " + lost);
         }
-        // A member without the flag compares no logs, as in etcd.
-        if (!isManual(sequence) && !has(sequence, "auto-repair") && cluster.hasMergedComparableLogs()) {
+        if (cluster.hasMergedComparableLogs()) {
             return Optional.of("two histories were merged");
         }
         // Only a restore corrupts a store: with the same IDs, its member applies the entries of the snapshot again.

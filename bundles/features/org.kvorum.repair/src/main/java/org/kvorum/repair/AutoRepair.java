@@ -24,8 +24,6 @@ import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.offline.OfflineTools;
-import org.kvorum.api.transport.PeerCall;
-import org.kvorum.raft.Message;
 import org.kvorum.settings.Setting;
 
 /** The self-repair of one member, through its restarts. */
@@ -37,7 +35,6 @@ final class AutoRepair implements MemberExtension {
     private final OfflineTools tools;
     private volatile @Nullable Supervisor supervisor;
     private volatile @Nullable HashCheck hashes;
-    private volatile @Nullable HistoryGuard guard;
     private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
 
     AutoRepair(RepairContext context, PartSource parts, OfflineTools tools) {
@@ -74,8 +71,6 @@ final class AutoRepair implements MemberExtension {
     @Override
     public void start(SupervisedMember member) {
         requireOwnData(member);
-        // A new log has no entry to compare. Raft alone shows whether the member has lost entries.
-        guard = member.hasNewLog() ? null : new HistoryGuard(context, member);
         supervise(member);
     }
 
@@ -93,20 +88,6 @@ final class AutoRepair implements MemberExtension {
                             Corruption.Part.IDENTITY,
                             "the WAL is that of the member at " + String.join(",", owner.peerUrls())));
                 });
-    }
-
-    @Override
-    public void called(PeerCall call) {
-        var histories = guard;
-        if (histories != null) {
-            histories.called(call);
-        }
-    }
-
-    @Override
-    public boolean passes(Message message) {
-        var histories = guard;
-        return histories == null || histories.passes(message);
     }
 
     private void supervise(SupervisedMember member) {

@@ -31,6 +31,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
+import org.kvorum.server.cluster.HistoryGuard;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
@@ -94,6 +95,7 @@ final class MemberAssembly {
     private final EventFile events;
     private final HealthTracker health;
     private final SecondClusterCheck secondCluster;
+    private final HistoryGuard histories;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
     final MemberRuntime runtime;
@@ -203,6 +205,8 @@ final class MemberAssembly {
                 storage.snapshotSender);
         secondCluster = new SecondClusterCheck(
                 runtime, data.clusterId(), data.membership(), raft.peers, raft.barrier::linearizable);
+        histories = new HistoryGuard(
+                runtime, data.clusterId(), data.memberId(), data.membership(), raft.peers, raft.consensus);
         raft.consensus.attach(newOutput(newApplier(writes), leases));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
@@ -230,7 +234,7 @@ final class MemberAssembly {
 
     private void called(PeerCall call) {
         secondCluster.called(call);
-        extensions.all().forEach(each -> each.extension().called(call));
+        histories.called(call);
     }
 
     private boolean receive(Message message) {
@@ -458,7 +462,10 @@ final class MemberAssembly {
         leaseExpiry.start();
         revisionClock.start(cluster.joining.joined());
         state.space.start();
-        extensions.recovery().ifPresent(recovery -> raft.peers.filterBy(recovery::passes));
+        // A new log has no entry to compare. Raft alone shows whether the member has lost entries.
+        if (!data.hasNewLog()) {
+            histories.start();
+        }
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
         raft.consensus.start(soleVoterDelay);
@@ -487,8 +494,6 @@ final class MemberAssembly {
                     .start(new Supervised(
                             member,
                             state.machine.store(),
-                            data.hasNewLog(),
-                            raft.consensus,
                             loopOf(each.factory().name()),
                             runtime,
                             data.membership(),

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.extension.SupervisedMember;
@@ -16,12 +15,10 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.storage.SnapshotContent;
-import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.cluster.Reconfiguration;
-import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.start.FindingFile;
@@ -33,8 +30,6 @@ import org.kvorum.server.state.Defragmentation;
 record Supervised(
         KvorumMember member,
         KvStore store,
-        boolean hasNewLog,
-        ConsensusLoop consensus,
         Supplier<EventLoop> ownLoop,
         MemberRuntime runtime,
         Membership membership,
@@ -47,11 +42,6 @@ record Supervised(
     @Override
     public EventLoop loop() {
         return ownLoop.get();
-    }
-
-    @Override
-    public CompletionStage<LogDigest> logDigest() {
-        return consensus.digest(member.clusterId(), member.memberId());
     }
 
     @Override

@@ -11,10 +11,8 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.transport.PeerCall;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -44,17 +42,6 @@ public interface MemberExtension {
 
     /** Called when the member has opened its data, before it takes part in Raft. May read small files. */
     void start(SupervisedMember member);
-
-    /** Called when another member connects to the running one, whichever cluster it belongs to. */
-    default void called(PeerCall call) {}
-
-    /**
-     * Returns whether the running member may receive or send a Raft message; otherwise the message is dropped. Called
-     * only if the factory {@linkplain MemberExtensionFactory#recovers recovers}. Cheap.
-     */
-    default boolean passes(Message message) {
-        return true;
-    }
 
     /**
      * Receives a log entry that the state contains, if the factory {@linkplain MemberExtensionFactory#followsLog

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
@@ -14,7 +13,6 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.storage.SnapshotContent;
-import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
@@ -63,12 +61,6 @@ public interface SupervisedMember {
 
     /** Stops the member with a {@link RestartException}. */
     void restart(Corruption corruption);
-
-    /** Returns whether the member has started without an entry of a leader, as after a bootstrap or a restore. */
-    boolean hasNewLog();
-
-    /** Returns the digest of the Raft log. */
-    CompletionStage<LogDigest> logDigest();
 
     /** Returns whether the member's data may be copied: it has no fault, and every extension trusts it. */
     boolean isTrusted();

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.repair;
+package org.kvorum.server.cluster;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerCall;
@@ -14,7 +14,9 @@ import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.raft.Message;
-import org.kvorum.repair.PeerHistory.State;
+import org.kvorum.server.cluster.PeerHistory.State;
+import org.kvorum.server.log.ConsensusLoop;
+import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@link PeerHistory} has the states; this class runs the queries. It ignores a peer that contradicts this member,
  * and never stops a member: the history that has a quorum elects a leader. Thread-safe.
  */
-final class HistoryGuard {
+public final class HistoryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryGuard.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -43,8 +45,11 @@ final class HistoryGuard {
      */
     private static final int ELECTIONS = 4;
 
-    private final RepairContext context;
-    private final SupervisedMember supervised;
+    private final MemberRuntime runtime;
+    private final Membership membership;
+    private final Peers peers;
+    private final ConsensusLoop consensus;
+    private final long clusterId;
     private final EventLoop loop;
     private final long memberId;
     private final Map<Long, Comparison> comparisons = new ConcurrentHashMap<>();
@@ -54,18 +59,31 @@ final class HistoryGuard {
 
     private long leaderNanos;
 
-    /** Begins the comparisons. */
-    HistoryGuard(RepairContext context, SupervisedMember supervised) {
-        this.context = context;
-        this.supervised = supervised;
-        this.loop = supervised.loop();
-        this.memberId = supervised.member().memberId();
-        this.leaderNanos = context.nanos();
+    public HistoryGuard(
+            MemberRuntime runtime,
+            long clusterId,
+            long memberId,
+            Membership membership,
+            Peers peers,
+            ConsensusLoop consensus) {
+        this.runtime = runtime;
+        this.clusterId = clusterId;
+        this.memberId = memberId;
+        this.membership = membership;
+        this.peers = peers;
+        this.consensus = consensus;
+        this.loop = runtime.loops().raft();
+    }
+
+    /** Begins the comparisons. Call it before the member takes part in Raft. */
+    public void start() {
+        leaderNanos = runtime.ticker().nanos();
+        peers.filterBy(this::passes);
         loop.execute(this::tick);
     }
 
     /** Returns whether a message to or from a peer may pass. */
-    boolean passes(Message message) {
+    private boolean passes(Message message) {
         boolean received = message.to() == memberId;
         long peer = received ? message.from() : message.to();
         if (peer == memberId) {
@@ -80,9 +98,9 @@ final class HistoryGuard {
     }
 
     /** Learns the URLs of a peer. It may have joined or moved while this member was stopped. */
-    void called(PeerCall call) {
+    public void called(PeerCall call) {
         var comparison = comparisons.get(call.from());
-        if (comparison != null && call.clusterId() == supervised.member().clusterId()) {
+        if (comparison != null && call.clusterId() == clusterId) {
             comparison.advertised = call.urls();
             if (comparison.is(State.UNCHECKED)) {
                 loop.execute(() -> comparison.request(false));
@@ -91,21 +109,21 @@ final class HistoryGuard {
     }
 
     private void tick() {
-        long now = context.nanos();
-        leaderNanos = supervised.member().leader() != 0 ? now : leaderNanos;
+        long now = runtime.ticker().nanos();
+        leaderNanos = consensus.view().leader() != 0 ? now : leaderNanos;
         leaderless = isLongAgo(leaderNanos);
-        supervised.membership().members().stream()
+        membership.members().stream()
                 .map(MemberInfo::id)
                 .filter(id -> id != memberId)
                 .forEach(id -> comparisons.computeIfAbsent(id, Comparison::new));
-        comparisons.keySet().removeIf(supervised::isRemoved);
+        comparisons.keySet().removeIf(membership::isRemoved);
         comparisons.values().stream().filter(each -> !each.is(State.ACCEPTED)).forEach(each -> each.request(false));
         loop.schedule(INTERVAL, this::tick);
     }
 
     private boolean isLongAgo(long nanos) {
-        return ELECTIONS * context.settings().get(Setting.ELECTION_TIMEOUT)
-                < Duration.ofNanos(context.nanos() - nanos).toMillis();
+        return ELECTIONS * runtime.options().get(Setting.ELECTION_TIMEOUT)
+                < Duration.ofNanos(runtime.ticker().nanos() - nanos).toMillis();
     }
 
     /** Queries one peer, with one request at a time. Its methods run on the loop. */
@@ -138,7 +156,7 @@ final class HistoryGuard {
         /** Reads the own log last, so that a leader is never behind its follower. */
         private void poll() {
             var urls = Stream.concat(
-                            supervised.membership().member(id).stream().flatMap(member -> member.peerUrls().stream()),
+                            membership.member(id).stream().flatMap(member -> member.peerUrls().stream()),
                             advertised.stream())
                     .distinct()
                     .toList();
@@ -149,10 +167,10 @@ final class HistoryGuard {
             busy = true;
             requested = false;
             heard = false;
-            var _ = supervised
-                    .peers()
+            var _ = peers.client()
                     .logDigest(urls, runs ? LONG_TIMEOUT : TIMEOUT)
-                    .thenCompose(theirs -> supervised.logDigest().thenAcceptAsync(mine -> compare(mine, theirs), loop))
+                    .thenCompose(theirs ->
+                            consensus.digest(clusterId, memberId).thenAcceptAsync(mine -> compare(mine, theirs), loop))
                     .whenCompleteAsync(
                             (done, failure) -> {
                                 if (failure != null && runs) {
@@ -175,9 +193,7 @@ final class HistoryGuard {
             if (next.state() == State.DIVERGED && !is(State.DIVERGED)) {
                 LOG.atError()
                         .addKeyValue("remote-peer-id", Long.toHexString(id))
-                        .addKeyValue(
-                                "remote-peer-name",
-                                MemberInfo.label(supervised.membership().members(), id))
+                        .addKeyValue("remote-peer-name", MemberInfo.label(membership.members(), id))
                         .addKeyValue("first-different-index", mine.firstDifference(theirs))
                         .addKeyValue("local-last-index", mine.lastIndex())
                         .addKeyValue("remote-last-index", theirs.lastIndex())
@@ -192,7 +208,7 @@ final class HistoryGuard {
         private void failed(Throwable failure) {
             boolean unreachable = failure instanceof PeerUnavailableException peer
                     && peer.kind() != PeerUnavailableException.Kind.UNKNOWN;
-            firstFailureNanos = failures++ == 0 ? context.nanos() : firstFailureNanos;
+            firstFailureNanos = failures++ == 0 ? runtime.ticker().nanos() : firstFailureNanos;
             if (isLongAgo(firstFailureNanos) && !is(State.DIVERGED)) {
                 failures = 0;
                 history = unreachable ? PeerHistory.ACCEPTED : history;

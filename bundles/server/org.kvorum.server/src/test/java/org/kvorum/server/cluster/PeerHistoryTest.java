@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.repair;
+package org.kvorum.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import org.kvorum.api.transport.LogDigest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
-import org.kvorum.repair.PeerHistory.State;
+import org.kvorum.server.cluster.PeerHistory.State;
 
 /** Member 1 compares with member 2. Each letter is a committed entry, and each dot a compacted one. */
 final class PeerHistoryTest {

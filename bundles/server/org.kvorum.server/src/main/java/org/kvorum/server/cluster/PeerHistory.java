@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.repair;
+package org.kvorum.server.cluster;
 
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.raft.Message;
