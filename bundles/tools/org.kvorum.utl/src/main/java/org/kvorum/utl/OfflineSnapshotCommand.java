@@ -12,7 +12,6 @@ import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.Kind;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.HumanSize;
@@ -149,7 +148,7 @@ final class OfflineSnapshotCommand {
                             member,
                             revision -> given.orElseGet(() ->
                                     alone ? RevisionBump.byClock(revision, now) : earlier.commonBump(revision, now)),
-                            !alone && !BumpFlags.areThoseOfEtcdutl(flags));
+                            !BumpFlags.areThoseOfEtcdutl(flags));
             directory.keep();
             logChanges(log, cluster);
             try {

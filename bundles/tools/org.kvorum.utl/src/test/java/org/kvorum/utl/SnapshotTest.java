@@ -82,6 +82,15 @@ class SnapshotTest {
     }
 
     @Test
+    void oldClusterWithTheSameFlagsHasAnotherId() {
+        var bumped = Outcome.of("snapshot", "restore", snapshot, "--data-dir", data);
+        var asEtcdutl = Outcome.of(
+                "snapshot", "restore", snapshot, "--data-dir", directory.resolve("same"), "--bump-revision=0");
+
+        assertThat(clusterId(asEtcdutl)).isEqualTo("cdf818194e3a8c32").isNotEqualTo(clusterId(bumped));
+    }
+
+    @Test
     void bumpOfZeroKeepsTheRevision() {
         succeeds("snapshot", "restore", snapshot, "--data-dir", data, "--bump-revision=0");
 
@@ -99,7 +108,8 @@ class SnapshotTest {
                 .extracting(name -> revision(directory.resolve(name)))
                 .containsOnly(1_000_000_002L);
 
-        assertThat(restoreMember(snapshot, 3, "b3", "--initial-cluster-token=second").code())
+        assertThat(restoreMember(snapshot, 3, "b3", "--initial-cluster-token=second")
+                        .code())
                 .isEqualTo(128);
         var refused = restoreMember(snapshot, 1, "b1");
         assertThat(refused.code()).isEqualTo(128);

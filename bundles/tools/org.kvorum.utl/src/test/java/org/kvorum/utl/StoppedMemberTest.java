@@ -65,6 +65,26 @@ class StoppedMemberTest {
         }
     }
 
+    /** After a kill, the database is older than the WAL. */
+    @Test
+    void restoreIncludesTheWritesThatAreOnlyInTheWal() throws IOException {
+        KvorumServer.start(Members.in(data())).close();
+        var database = data().resolve("member/snap/db");
+        var older = Files.readAllBytes(database);
+        try (var server = KvorumServer.start(Members.in(data()))) {
+            Members.put(server, "key", "acknowledged");
+        }
+        Files.write(database, older);
+        var copy = directory.resolve("copy");
+
+        succeeds("snapshot", "restore", data(), "--data-dir", copy);
+
+        try (var server = KvorumServer.start(Members.in(copy))) {
+            assertThat(Members.get(server, "key")).isEqualTo("acknowledged");
+        }
+        assertThat(database).hasBinaryContent(older);
+    }
+
     @Test
     void defragMakesTheDatabaseSmaller() throws IOException {
         try (var server = KvorumServer.start(Members.in(data()))) {

@@ -31,7 +31,10 @@ public interface OfflineMaintenance {
     /** Returns the hash of the keys of a member, up to a revision; 0 for all. */
     KvHash hashKv(MemberSettings member, long revision) throws IOException;
 
-    /** Writes the store of a member to a new database file in etcd's format, without a digest. Does not sync it. */
+    /**
+     * Writes the state after a member's whole log to a new database file in etcd's format, without a digest. Does not
+     * sync it.
+     */
     void export(MemberSettings member, Path database) throws IOException;
 
     /**

@@ -10,19 +10,14 @@ import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.RevisionBump;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Hints;
-import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
-import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.ForcedFile;
-import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.StoppedMember;
 import org.kvorum.server.state.ReceivedDatabases;
@@ -35,12 +30,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a member the only one of its cluster ({@code --force-new-cluster}), after the others are lost. It applies the
- * whole log to a copy of the database. Unlike etcd, it keeps the entries after the commit index: a follower learns of a
- * commit only after the client does, so they may be acknowledged. Then it removes the other members, and raises the
- * revision above those of the writes that it lacks.
+ * whole log to a copy of the database, also the entries after the commit index, which etcd discards. Then it removes
+ * the other members, and raises the revision above those of the writes that it lacks.
  *
- * <p>The member gets the copy like a leader's snapshot, one index after its log. So no entry is overwritten, and neither
- * a member that joins later nor a rebuild from the WAL can replay the log without the bump. All methods block.
+ * <p>The member gets the copy like a leader's snapshot, one index after its log. So no entry is overwritten, and
+ * neither a member that joins later nor a rebuild from the WAL can replay the log without the bump. All methods block.
  */
 public final class ForcedCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
@@ -115,21 +109,18 @@ public final class ForcedCluster {
     }
 
     private Fork applyLog(StoppedMember member) throws IOException {
-        try (var state = new LogReplay(parts, Offline.openStore(parts, copy, Hints.NONE), copy.toString(), () -> {})) {
-            member.requireContinued(state.backend());
-            long term = member.start().term();
-            for (var entry : member.log().entries()) {
-                term = entry.term();
-                if (state.index() < entry.index()) {
-                    // The new cluster needs this member. The start was refused if its removal is committed.
-                    state.apply(
-                            Bootstrap.removes(entry, own.id())
-                                    ? Entry.normal(entry.term(), entry.index(), Bytes.EMPTY)
-                                    : options.skippedEntries().asApplied(entry));
-                }
-            }
-            return new Fork(state.index() + 1, term);
-        }
+        // The new cluster needs this member. The start was refused if its removal is committed.
+        Maintenance.applyWholeLog(
+                parts,
+                member,
+                copy,
+                entry -> Bootstrap.removes(entry, own.id())
+                        ? Entry.normal(entry.term(), entry.index(), Bytes.EMPTY)
+                        : options.skippedEntries().asApplied(entry));
+        var entries = member.log().entries();
+        return new Fork(
+                member.start().index() + entries.size() + 1,
+                entries.isEmpty() ? member.start().term() : entries.getLast().term());
     }
 
     private Snapshot rewrite(long index, long term, long uncommitted) throws IOException {
@@ -147,7 +138,8 @@ public final class ForcedCluster {
                 membership.apply(memberships.bootstrapChange(own));
             }
             long revision = parts.stores().revision(backend);
-            long bump = RevisionBump.byClock(revision, parts.environment().clock().instant());
+            long bump =
+                    RevisionBump.byClock(revision, parts.environment().clock().instant());
             parts.stores().bumpRevision(backend, bump);
             backend.applied(index, term);
             LOG.atWarn()

@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.raft.Entry;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.StoppedMember;
@@ -102,11 +105,40 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public void export(MemberSettings member, Path database) throws IOException {
-        read(member, true, state -> export(parts, state.backend(), database));
+        try (var stopped = StoppedMember.forReading(parts, member)) {
+            stopped.log();
+            try (var backend = LogReplay.openBackend(parts, stopped.openStore(), new InlineLoop())) {
+                backend.holdCommits();
+                export(parts, backend, database);
+            }
+            applyWholeLog(parts, stopped, database, UnaryOperator.identity());
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        } catch (StartException | StorageException | WireFormatException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
-    /** Writes a backend to a new database file, and returns its size. */
-    static long export(MemberParts parts, Backend backend, Path database) throws IOException {
+    /**
+     * Applies a member's log to a copy of its store. That includes the entries after the commit index: a follower
+     * learns of a commit only after the client does, so they may be acknowledged.
+     *
+     * @param asApplied replaces each entry
+     */
+    static void applyWholeLog(MemberParts parts, StoppedMember member, Path copy, UnaryOperator<Entry> asApplied)
+            throws IOException {
+        try (var state = new LogReplay(parts, Offline.openStore(parts, copy, Hints.NONE), copy.toString(), () -> {})) {
+            member.requireContinued(state.backend());
+            for (var entry : member.log().entries()) {
+                if (state.index() < entry.index()) {
+                    state.apply(asApplied.apply(entry));
+                }
+            }
+        }
+    }
+
+    /** Writes a backend to a new database file. */
+    static void export(MemberParts parts, Backend backend, Path database) throws IOException {
         try (var view = backend.view();
                 var snapshot = parts.databases().snapshot(view, Bucket.all());
                 var file = parts.environment().disk().openForWriting(database)) {
@@ -116,7 +148,6 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
                 file.write(buffer.flip(), position);
                 position += count;
             }
-            return position;
         }
     }
 
