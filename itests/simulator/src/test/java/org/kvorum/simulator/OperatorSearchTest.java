@@ -151,9 +151,9 @@ final class OperatorSearchTest {
                 .isEmpty();
     }
 
-    /** On their wrong disks, m2 and m3 elect m1 in a term that they have used before. It commits nothing. */
+    /** Unless they compare their logs, m2 and m3 on wrong disks elect m1 in a term that they have used before. */
     @Test
-    void uncommittedEntriesOfASecondLeaderInOneTermAreNotMerged() {
+    void wrongDisksElectNoSecondLeaderInOneTerm() {
         var actions = "bootstrap etcd,empty m1 reboot m2/0.3/m1/0/m3,auto-repair m1,empty m3,"
                 + "other m2 reboot m3/0/m2/3/m1,other m3,empty m1,restored m3";
         var sequence = List.of(actions.split(",", -1));
@@ -161,11 +161,8 @@ final class OperatorSearchTest {
 
         var cluster = OperatorSearch.run(sequence, 0, true);
         assertThat(cluster.hasTwoHistories()).isFalse();
-        assertThat(cluster.hadTwoLeadersInOneTerm()).isTrue();
-        // the procedure of self-repair.md
-        cluster.perform("empty m1");
-        assertThat(cluster.recoversWithApprovals()).isTrue();
         assertThat(cluster.hadTwoLeadersInOneTerm()).isFalse();
+        assertThat(cluster.recoversWithApprovals()).isTrue();
         assertThat(cluster.kept()).isEqualTo(cluster.acknowledged());
     }
 

@@ -171,7 +171,8 @@ final class StartupSimTest {
 
         assertThat(cluster.members().stream().filter(KvorumMember::isLeader)).hasSize(2);
         assertThat(m1.files()).doesNotContainKey(FINDING);
-        assertThat(m1.member().orElseThrow().keys().count()).isEqualTo(2);
+        // As in etcd, the bump leaves a record with an empty key.
+        assertThat(m1.member().orElseThrow().keys().count()).isEqualTo(3);
     }
 
     private Machine add() {

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
  * Stops a member that serves a second cluster alone, as one does that has lost its volume and lists only itself.
  *
  * <p>In etcd, both clusters have the same ID, so the real leader stops or overwrites that member. An ID from
- * {@link InitialCluster#newClusterId} keeps Raft from doing so. Without {@code --auto-repair}, only that case is
- * checked, which cannot occur if all IDs are computed as in etcd. Thread-safe.
+ * {@link InitialCluster#newClusterId} keeps Raft from doing so, and so does the {@link HistoryGuard}. Thread-safe.
  */
 public final class SecondClusterCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SecondClusterCheck.class);
@@ -88,8 +87,7 @@ public final class SecondClusterCheck {
         var own = running();
         return own.members().size() == 1
                 && own.describes(otherClusterId)
-                && (otherClusterId != clusterId
-                        || (runtime.options().get(Setting.AUTO_REPAIR) && !memberIds.allMatch(this::knows)));
+                && (otherClusterId != clusterId || !memberIds.allMatch(this::knows));
     }
 
     private boolean knows(long id) {
