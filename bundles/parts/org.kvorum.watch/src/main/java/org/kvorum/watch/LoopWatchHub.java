@@ -237,6 +237,8 @@ final class LoopWatchHub implements WatchHub {
     }
 
     private void releaseDropped() {
+        // Once a compaction has given up on a watcher, the later ones would wait for it in vain.
+        heldUp.removeIf(watcher -> !dropped.includes(watcher.nextRevision));
         long needed = Long.MAX_VALUE;
         for (var watcher : heldUp) {
             needed = Math.min(needed, watcher.nextRevision);

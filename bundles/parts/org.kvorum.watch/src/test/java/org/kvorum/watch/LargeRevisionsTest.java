@@ -128,6 +128,31 @@ final class LargeRevisionsTest {
     }
 
     @Test
+    void aClientThatReadsNothingDelaysOnlyTheFirstCompaction() {
+        var world = new World(0);
+        world.put(0, 6000, 0);
+        var client = world.new Client(Integer.MAX_VALUE);
+        client.watch(new KeyRange(world.key(0), world.key(2000)), 3, false, false);
+        client.finish();
+        client.busy = true;
+        world.delete(0, 2000);
+        world.put(6000, 6001, 0);
+        world.loop.runAll();
+        world.compact(Duration.ofMinutes(1));
+        for (int round = 1; round < 3; round++) {
+            world.delete(2000 * round, 2000 * (round + 1));
+            world.put(6000, 6001, 0);
+            world.loop.runAll();
+
+            var compaction = (CompactResult.Accepted) world.store.compact(world.store.revision());
+            world.store.publish();
+            world.loop.pass(Duration.ofSeconds(1));
+
+            assertThat(compaction.removed()).as("round %d", round).isCompleted();
+        }
+    }
+
+    @Test
     void aCompactionWaitsForAMessage() {
         var world = new World(0);
         var client = world.watchLargeDeletion(Integer.MAX_VALUE);
