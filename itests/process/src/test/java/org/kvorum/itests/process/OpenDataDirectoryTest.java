@@ -81,6 +81,7 @@ class OpenDataDirectoryTest {
             root for a service account   | 0    | false | cp -r $T data; chown -R 4002 data; chmod -R go= data
             emptyDir                     | 4002 | false | mkdir -m 777 data; as 4002 cp -r $T/member data
             open, of an earlier user     | 4003 | false | cp -r $T data; chown -R 4002 data; chmod -R a+rwX data
+            parent that it cannot list   | 4002 | false | cp -r $T data; chown -R 4002 data; chown 4003 .; chmod 711 .
             fsGroup with another user    | 4003 | true  | cp -r $T data; chown -R 4002:4100 data; chown 0 data; chmod -R g+rwXs data
             service account              | 4002 | true  | cp -r $T data; chown -R 4002 data; chmod -R go= data
             """)

@@ -118,8 +118,27 @@ public final class GuardedFiles {
             directory.close();
             throw new FileSystemException(path.toString(), null, "all users can write to it; run chmod o-w on it");
         }
-        var name = Objects.requireNonNull(path.getFileName());
-        try (var parent = openDirectory(above)) {
+        return openDirectory(above, Objects.requireNonNull(path.getFileName()));
+    }
+
+    @SuppressWarnings("StreamResourceLeak") // the caller closes it
+    private static SecureDirectoryStream<Path> openDirectory(Path above, Path name) throws IOException {
+        SecureDirectoryStream<Path> parent;
+        try {
+            parent = openDirectory(above);
+        } catch (AccessDeniedException unreadable) {
+            // Java opens only directories that it may list, so one with a mode such as 711 is passed by its name.
+            var higher = above.getParent();
+            if (higher == null) {
+                throw unreadable;
+            }
+            if (Files.isSymbolicLink(above) && TrustedPaths.isForeign(above) && !TrustedPaths.leadsToItsOwner(above)) {
+                throw TrustedPaths.refusalOf(above);
+            }
+            return openDirectory(
+                    higher, Objects.requireNonNull(above.getFileName()).resolve(name));
+        }
+        try (parent) {
             var entry = attributes(parent, name);
             if (!entry.isSymbolicLink()) {
                 return parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS);
@@ -138,7 +157,7 @@ public final class GuardedFiles {
                 }
             }
             if (!trusted) {
-                throw TrustedPaths.refusalOf(path);
+                throw TrustedPaths.refusalOf(above.resolve(name));
             }
             return target;
         }
