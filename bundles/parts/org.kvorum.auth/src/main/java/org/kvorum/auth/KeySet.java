@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,15 +20,15 @@ import org.kvorum.bytes.wire.HeapArrays;
  * </pre>
  */
 final class KeySet {
-    /** The objects of a permission here, with its nodes in both trees. */
-    private static final int PERMISSION_BYTES = 256;
+    /** The objects of a permission here. A single key also needs a copy, as the end of its interval. */
+    private static final int PERMISSION_BYTES = 64;
 
     private final List<KeyInterval> granted;
     private final List<KeyInterval> intervals;
     private final long heapBytes;
 
-    /** Built for the first empty range. */
-    private volatile @Nullable Trees trees;
+    /** Built for an empty range. That is rare, so they are not counted, and the garbage collector may take them. */
+    private volatile SoftReference<@Nullable Trees> trees = new SoftReference<>(null);
 
     private record Trees(PermissionTree current, PermissionTree older) {}
 
@@ -58,7 +59,9 @@ final class KeySet {
     /** Returns the memory that a set needs for this range. */
     static long heapBytes(KeyRange range) {
         return PERMISSION_BYTES
-                + (range.isSingle() ? HeapArrays.bytes(range.key().length() + 1L) : 0);
+                + (range.isSingle()
+                        ? PERMISSION_BYTES + HeapArrays.bytes(range.key().length() + 1L)
+                        : 0);
     }
 
     /** Returns the memory that the set needs in addition to its ranges. */
@@ -88,12 +91,12 @@ final class KeySet {
     }
 
     private Trees trees() {
-        var known = trees;
+        var known = trees.get();
         if (known == null) {
             known = new Trees(
                     new PermissionTree(granted, PermissionTree.ETCD_3_7),
                     new PermissionTree(granted, PermissionTree.ETCD_3_6));
-            trees = known;
+            trees = new SoftReference<>(known);
         }
         return known;
     }
