@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
@@ -59,6 +60,30 @@ final class ForcedClusterSimTest {
             assertThat(keys(member)).isZero();
             assertThat(member.keys().compactRevision()).isGreaterThan(seen);
         }
+    }
+
+    /** A member starts with more keys than it accepts from clients, so that they can be deleted. */
+    @Test
+    void survivorMayHaveMoreKeysThanItsHeapIsMeantFor() {
+        var cluster = new ScriptedCluster(
+                Mixture.faults()
+                        .and(Scenario.DURABLE_ENGINE, true)
+                        .and(Scenario.QUOTA_BYTES, 0)
+                        .of(1),
+                Sabotage.NONE);
+        var survivor = followers(cluster).get(0);
+        int heapBytes = 4 << 20;
+        int keyBytes = 16 << 10;
+        long count = new MemoryBudget(heapBytes).bytes(MemoryBudget.Share.DATA) * 5 / 4 / keyBytes;
+        for (int i = 0; i < count; i++) {
+            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), i + "k".repeat(keyBytes), 1)))
+                    .isTrue();
+        }
+        cluster.kill(survivor);
+        survivor.environment().setHeap(heapBytes);
+        restart(cluster, survivor);
+
+        assertThat(keys(force(cluster, survivor))).isEqualTo(count);
     }
 
     /** The bump is not in the log, so nobody may replay that. */

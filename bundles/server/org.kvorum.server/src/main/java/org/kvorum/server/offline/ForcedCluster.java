@@ -114,6 +114,8 @@ public final class ForcedCluster {
                 parts,
                 member,
                 copy,
+                // The limit of a start, which is above the one for clients.
+                options.store(parts.environment().memory(), Hints.NONE).indexBytesMax(),
                 entry -> Bootstrap.removes(entry, own.id())
                         ? Entry.normal(entry.term(), entry.index(), Bytes.EMPTY)
                         : options.skippedEntries().asApplied(entry));

@@ -3,6 +3,7 @@ package org.kvorum.server.offline;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvStore;
@@ -18,7 +19,7 @@ import org.kvorum.spi.storage.Store;
 import org.slf4j.MDC;
 
 /**
- * Applies log entries to a store, in batches, within the heap that the members of this process leave free.
+ * Applies log entries to a store, in batches, within a limit for the heap.
  *
  * <p>A compaction reads the whole store, and a log may have hundreds. So they wait until the log has added a part of
  * the store's size, and only the last one runs.
@@ -43,6 +44,7 @@ final class LogReplay implements OfflineState {
     private final InlineLoop commits = new InlineLoop();
     private final Backend backend;
     private final Closeable sync;
+    private final LongSupplier heapBytesMax;
     private final long batchBytesMax;
 
     /** {@code null} after {@link #close}, and while it is opened again: two indexes may not fit in the heap. */
@@ -54,13 +56,20 @@ final class LogReplay implements OfflineState {
     private long bytesSinceCompaction;
     private int waitingCompactions;
 
+    /** Reads the state, within the heap that the members of this process leave free. */
+    LogReplay(MemberParts parts, Store store, String name, Closeable sync) {
+        this(parts, store, name, sync, () -> freeHeapBytes(parts));
+    }
+
     /**
      * Reads the state. Closes the store with this object, or if it fails.
      *
      * @param name of the store, for messages
      * @param sync runs after the store is closed
+     * @param heapBytesMax returns the limit for the index of the keys
      */
-    LogReplay(MemberParts parts, Store store, String name, Closeable sync) {
+    LogReplay(MemberParts parts, Store store, String name, Closeable sync, LongSupplier heapBytesMax) {
+        this.heapBytesMax = heapBytesMax;
         this.parts = parts;
         this.name = name;
         this.sync = sync;
@@ -69,7 +78,7 @@ final class LogReplay implements OfflineState {
                 Math.min(BATCH_BYTES_MAX, parts.environment().memory().bytes(Share.RECORD_CACHE));
         this.index = backend.consistentIndex();
         try {
-            machine = new OfflineMachine(parts, backend, index, freeHeapBytes());
+            machine = new OfflineMachine(parts, backend, index, heapBytesMax.getAsLong());
         } catch (RuntimeException e) {
             backend.close();
             throw e;
@@ -83,7 +92,7 @@ final class LogReplay implements OfflineState {
                 .open(store, true, BackendOptions.DEFAULT, commits);
     }
 
-    private long freeHeapBytes() {
+    static long freeHeapBytes(MemberParts parts) {
         var heap = new HeapUse(parts.environment().memory());
         return Math.max(0, heap.limit() - heap.bytes());
     }
@@ -141,13 +150,14 @@ final class LogReplay implements OfflineState {
             compact();
         }
         if (isHeapFull()) {
-            throw new IOException("the key index of " + name + " does not fit into the " + freeHeapBytes() / MIB
-                    + " MiB of free heap; use a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g");
+            throw new IOException(
+                    "the key index of " + name + " does not fit into the " + heapBytesMax.getAsLong() / MIB
+                            + " MiB of free heap; use a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g");
         }
     }
 
     private boolean isHeapFull() {
-        return freeHeapBytes() < machine().heapBytes();
+        return heapBytesMax.getAsLong() < machine().heapBytes();
     }
 
     private void publish() {
@@ -162,7 +172,7 @@ final class LogReplay implements OfflineState {
         if (COMPACTIONS_PER_REOPENING < waitingCompactions && !isHeapFull()) {
             // A store that is opened continues only with the last compaction.
             closeMachine();
-            machine = new OfflineMachine(parts, backend, index, freeHeapBytes());
+            machine = new OfflineMachine(parts, backend, index, heapBytesMax.getAsLong());
         }
         machine().finishCompactions(commits);
         waitingCompactions = 0;

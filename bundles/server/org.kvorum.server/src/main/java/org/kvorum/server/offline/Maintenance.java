@@ -111,7 +111,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
                 backend.holdCommits();
                 export(parts, backend, database);
             }
-            applyWholeLog(parts, stopped, database, UnaryOperator.identity());
+            applyWholeLog(parts, stopped, database, LogReplay.freeHeapBytes(parts), UnaryOperator.identity());
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         } catch (StartException | StorageException | WireFormatException e) {
@@ -125,9 +125,11 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
      *
      * @param asApplied replaces each entry
      */
-    static void applyWholeLog(MemberParts parts, StoppedMember member, Path copy, UnaryOperator<Entry> asApplied)
+    static void applyWholeLog(
+            MemberParts parts, StoppedMember member, Path copy, long heapBytesMax, UnaryOperator<Entry> asApplied)
             throws IOException {
-        try (var state = new LogReplay(parts, Offline.openStore(parts, copy, Hints.NONE), copy.toString(), () -> {})) {
+        try (var state = new LogReplay(
+                parts, Offline.openStore(parts, copy, Hints.NONE), copy.toString(), () -> {}, () -> heapBytesMax)) {
             member.requireContinued(state.backend());
             for (var entry : member.log().entries()) {
                 if (state.index() < entry.index()) {
