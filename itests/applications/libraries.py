@@ -48,15 +48,15 @@ UNLIMITED = {"go", "etcd3gw"}
 # The sizes at which a member handles a message differently, in KiB. The scenarios name the larger ones.
 THRESHOLDS = [
     2,  # SocketReads
-    4,  # GatheringOutput, GatewayCall
+    4,  # GatheringOutput, GatewayCall, OutputPool
     16,  # HTTP/2 frames, StreamCall, LargeDelivery
     32,  # ConnectionMemory, Http2Stream
-    64,  # HTTP/2 windows, WatchRpcService, JsonStream, PacedOutput, MvccStoreFactory
+    64,  # HTTP/2 windows, WatchRpcService, JsonStream, PacedMessage, MvccStoreFactory
     128,  # LoopBuffers
     192,  # FrameWriter
-    256,  # StreamCall, ResponseBuffers, RowPairs, PartsInput
+    256,  # StreamCall, ResponseBuffers, RowPairs
     512,  # UnaryCall
-    1024,  # LargeMessageSender, Http2Connection
+    1024,  # UnaryCall, Http2Connection
 ]
 
 

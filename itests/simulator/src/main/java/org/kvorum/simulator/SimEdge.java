@@ -49,11 +49,7 @@ final class SimEdge {
         var gate = new MemberGate(member, metrics, slowCalls, loop, Duration.ofSeconds(1));
         this.channel = new LocalChannel(
                 new GrpcMethods(
-                        mounts,
-                        gate,
-                        new LargeMessageSender(
-                                Integer.MAX_VALUE, MemberGate.ERRORS, Duration.ofMinutes(1), Runnable::run),
-                        environment.ticker()),
+                        mounts, gate, new LargeMessageSender(Integer.MAX_VALUE, Runnable::run), environment.ticker()),
                 loop,
                 Long.MAX_VALUE);
     }

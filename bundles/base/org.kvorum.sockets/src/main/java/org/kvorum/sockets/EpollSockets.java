@@ -57,4 +57,14 @@ final class EpollSockets implements Sockets {
     public SocketAddress unixAddress(String path) {
         return new DomainSocketAddress(path);
     }
+
+    @Override
+    public long millisSinceSent(Channel connection) {
+        if (connection instanceof EpollSocketChannel tcp && tcp.isActive()) {
+            var info = tcp.tcpInfo();
+            // A retransmission counts as sent, but shows no progress.
+            return info.retransmits() == 0 ? info.lastDataSent() : Long.MAX_VALUE;
+        }
+        return Long.MAX_VALUE;
+    }
 }

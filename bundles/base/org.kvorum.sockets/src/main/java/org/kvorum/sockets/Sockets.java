@@ -44,4 +44,12 @@ public interface Sockets {
 
     /** Returns the address of a Unix domain socket. */
     SocketAddress unixAddress(String path);
+
+    /**
+     * Returns how long ago the system has last sent data on a connection; {@link Long#MAX_VALUE} if that is unknown. A
+     * full socket takes more only when a third of its buffer is sent, which is much later for a slow receiver.
+     */
+    default long millisSinceSent(Channel connection) {
+        return Long.MAX_VALUE;
+    }
 }

@@ -83,8 +83,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             EventLoops loops) {
         var options = ClientPortOptions.of(settings);
         int messageBytesMax = options.limits().messageBytesMax();
-        this.largeResponses =
-                new LargeMessageSender(environment.memory().part(Share.LARGE_RESPONSES), MemberGate.ERRORS);
+        this.largeResponses = new LargeMessageSender(environment.memory().part(Share.LARGE_RESPONSES));
         this.profiles = settings.get(Setting.ENABLE_PPROF) ? new Profiles(environment) : null;
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("the client port failed", failure));
         this.scrapes =

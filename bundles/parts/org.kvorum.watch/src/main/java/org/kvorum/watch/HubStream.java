@@ -336,7 +336,7 @@ final class HubStream implements WatchStream {
     boolean accepts() {
         if (round != hub.round()) {
             round = hub.round();
-            unlimited = !closed && large.isEmpty() && sink.isReady();
+            unlimited = !closed && large.isEmpty() && sink.isReady(Long.MAX_VALUE);
             accepting = unlimited || isReady();
             waitingBytes = accepting ? 0 : waitingBytes;
         }
@@ -353,7 +353,7 @@ final class HubStream implements WatchStream {
 
     /** Returns whether the sink needs no memory for earlier large messages any more. */
     boolean hasConsumed() {
-        return !large.isSinkReading() && (closed || sink.isReady());
+        return !large.isSinkReading() && (closed || sink.isReady(0));
     }
 
     boolean isReady() {

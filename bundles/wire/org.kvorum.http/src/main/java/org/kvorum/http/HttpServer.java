@@ -63,7 +63,11 @@ public final class HttpServer implements AutoCloseable {
         this.loops = loops;
         this.environment = environment;
         this.memory = new ConnectionMemory(
-                environment.memory().pool(Share.CONNECTIONS), options.errors(), environment.ticker());
+                environment.memory().pool(Share.CONNECTIONS),
+                environment.memory().part(Share.CONNECTIONS),
+                options.errors(),
+                environment.ticker(),
+                loops.sockets()::millisSinceSent);
         this.tls = openTls(bindings, options.security(), environment.clock(), metrics);
         try {
             bindings.forEach(this::listen);

@@ -66,8 +66,8 @@ final class Connection implements AutoCloseable {
         if (sent.stream().anyMatch(bytes -> bytes.refCnt() > 0 && bytes.capacity() > 0)) {
             throw new AssertionError("a buffer is not released");
         }
-        if (pool.used() != 0) {
-            throw new AssertionError(pool.used() + " bytes stay counted");
+        if (pool.used() + memory.responseBytes() != 0) {
+            throw new AssertionError(pool.used() + memory.responseBytes() + " bytes stay counted");
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.auth;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ public final class ClientCall {
     private volatile boolean applied;
     private volatile @Nullable Bytes trace;
     private @Nullable Executor loop;
+    private @Nullable ResponseMemory memory;
 
     /** The accounts that a member has charged for a call. Thread-safe. */
     @ProviderType
@@ -39,6 +41,23 @@ public final class ClientCall {
 
         /** Releases what the call holds of a limit. Idempotent. */
         void release();
+    }
+
+    /** The memory for the responses of a call, which is reserved before they are built. Thread-safe. */
+    @ProviderType
+    public interface ResponseMemory {
+        /** Returns whether a response of any size can be built and sent right away, without a reservation. */
+        boolean isPlentiful();
+
+        /**
+         * Reserves memory, now or when clients have read enough; then the result completes on the event loop of the
+         * connection. It fails if the call is canceled.
+         *
+         * @param bytes the part of the response that is built in memory
+         * @param resultBytes the memory of a result whose values stay in the store
+         * @return the action that ends the reservation. Run it after the response is sent, which counts by itself
+         */
+        CompletableFuture<Runnable> reserve(long bytes, long resultBytes);
     }
 
     /**
@@ -105,6 +124,16 @@ public final class ClientCall {
     /** Sets the event loop of the connection. Only for the edge, before the call begins. */
     public void loop(@Nullable Executor ofConnection) {
         loop = ofConnection;
+    }
+
+    /** Returns the memory for responses; {@code null} if they are not counted, or are those of a cleanup. */
+    public @Nullable ResponseMemory memory() {
+        return cleaningUp ? null : memory;
+    }
+
+    /** Sets the memory for responses. Only for the edge, before the call begins. */
+    public void memory(@Nullable ResponseMemory ofCall) {
+        memory = ofCall;
     }
 
     /**

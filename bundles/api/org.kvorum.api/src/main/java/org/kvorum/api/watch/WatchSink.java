@@ -15,7 +15,8 @@ public interface WatchSink {
 
     /**
      * Like {@link #isReady()}, for a message of this length. A small one may be accepted while others must wait for
-     * memory. A wrapper must pass this on.
+     * memory. A wrapper must pass this on. {@link Long#MAX_VALUE} only asks whether any length is accepted now: no call
+     * of {@link WatchStream#ready()} need follow.
      */
     default boolean isReady(long bytes) {
         return isReady();

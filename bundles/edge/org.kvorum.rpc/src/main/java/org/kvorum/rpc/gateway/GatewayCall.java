@@ -21,6 +21,10 @@ import org.kvorum.http.web.HttpExchange;
  */
 abstract sealed class GatewayCall extends CallContext implements HttpBody permits GatewayUnary, GatewayStream {
     private static final int SHORT_BYTES = 4 * 1024;
+
+    /** Base64 makes values a third longer, and the names of the fields make short pairs several times as long. */
+    private static final int JSON_EXPANSION = 2;
+
     private static final String PREFIX = "grpcgateway-";
     private static final Set<String> STANDARD_HEADERS = Set.of(
             "accept",
@@ -73,7 +77,13 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
             MethodDescriptor descriptor,
             JsonGateway gateway,
             @Nullable String certificateUser) {
-        super(mounted, gateway.interceptor, exchange.memory(), certificateUser, exchange::remoteAddress);
+        super(
+                mounted,
+                gateway.interceptor,
+                exchange.memory(),
+                JSON_EXPANSION,
+                certificateUser,
+                exchange::remoteAddress);
         this.exchange = exchange;
         this.mounted = mounted;
         this.descriptor = descriptor;

@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.gateway;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -20,7 +14,6 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.wire.Backing;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.grpc.PacedMessage;
@@ -179,7 +172,7 @@ final class GatewayStream extends GatewayCall
 
     @Override
     public boolean isReady() {
-        return isReady(Long.MAX_VALUE);
+        return isReady(PacedMessage.SHORT_PIECE_BYTES);
     }
 
     @Override
@@ -203,7 +196,7 @@ final class GatewayStream extends GatewayCall
                 exchange.beginChunk(length);
             }
             pieces.forEach(exchange::part);
-            sent(response.length(), length);
+            sent(response.length());
         }
     }
 
@@ -213,22 +206,16 @@ final class GatewayStream extends GatewayCall
      */
     private List<Bytes> convertLine(Bytes response) {
         var type = descriptor.getOutputType();
-        if (response.length() <= Line.PIECE_BYTES) {
+        if (response.length() <= PacedMessage.SHORT_PIECE_BYTES) {
             return List.of(Bytes.utf8("{\"result\":" + JsonMessages.decode(type, response) + "}\n"));
         }
         var pieces = new ArrayList<Bytes>();
-        var out = new PacedOutput(null, pieces::add);
-        var in = CodedInputStream.newInstance(Backing.array(response), Backing.offset(response), response.length());
-        var json = new JsonStream(in, out);
-        try {
-            json.text("{\"result\":");
-            json.write(type);
-            json.text("}\n");
-        } catch (IOException e) {
-            throw new UncheckedIOException("a response is not a valid " + type.getName(), e);
-        }
-        out.flush();
+        line(response.length()).convert(response, pieces::add);
         return List.copyOf(pieces);
+    }
+
+    private JsonStream line(long length) {
+        return new JsonStream(descriptor.getOutputType(), length, "{\"result\":", "}\n");
     }
 
     private void begin() {
@@ -242,7 +229,12 @@ final class GatewayStream extends GatewayCall
     @Override
     public void sendPaced(LargeMessage message) {
         var next = new PacedMessage(
-                gateway.largeResponses, message, this, exchange::isReady, new Line(message), this::abort);
+                gateway.largeResponses,
+                message,
+                this,
+                exchange::isReady,
+                new Line(message),
+                PacedMessage.ofStream(this, message));
         paced = next.wakeUp();
         next.start();
     }
@@ -252,10 +244,8 @@ final class GatewayStream extends GatewayCall
      * pass only measures the line.
      */
     private final class Line implements PacedMessage.Writer {
-        private static final int PIECE_BYTES = 64 * 1024;
-
         private final LargeMessage message;
-        private @Nullable FieldDescriptor last;
+        private JsonStream json;
 
         /** The bytes of the message that the first pass has yet to read. */
         private long unmeasured;
@@ -264,39 +254,21 @@ final class GatewayStream extends GatewayCall
 
         Line(LargeMessage message) {
             this.message = message;
+            this.json = line(message.length());
             this.unmeasured = exchange.hasChunks() ? message.length() : 0;
         }
 
         @Override
-        public int write(long remaining) throws IOException {
+        public int write(long remaining, int bytesMax) {
             if (unmeasured == 0) {
-                return convertPiece(remaining, piece -> sendPiece(piece, lineBytes));
+                return json.convert(message, bytesMax, piece -> sendPiece(piece, lineBytes));
             }
-            unmeasured -= convertPiece(unmeasured, piece -> lineBytes += piece.length());
+            unmeasured -= json.convert(message, bytesMax, piece -> lineBytes += piece.length());
             if (unmeasured == 0) {
                 message.rewind();
-                last = null;
+                json = line(message.length());
             }
             return 0;
-        }
-
-        private int convertPiece(long remaining, Consumer<Bytes> pieces) throws IOException {
-            var piece = ByteBuffer.allocate((int) Math.min(remaining, Math.max(PIECE_BYTES, message.partBytesMax())));
-            message.read(piece);
-            int bytes = piece.position();
-            if (bytes == 0) {
-                throw new IllegalStateException("a response ends " + remaining + " bytes before its length");
-            }
-            var out = new PacedOutput(null, pieces);
-            var json = new JsonStream(CodedInputStream.newInstance(piece.array(), 0, bytes), out);
-            json.text(remaining == message.length() ? "{\"result\":{" : "");
-            last = json.fields(descriptor.getOutputType(), last);
-            if (bytes == remaining) {
-                json.end(last);
-                json.text("}}\n");
-            }
-            out.flush();
-            return bytes;
         }
     }
 
@@ -397,6 +369,7 @@ final class GatewayStream extends GatewayCall
         gateway.interceptor.streamClosed(this);
         release();
         if (cancel()) {
+            paced.run();
             var open = requests;
             if (open != null) {
                 open.cancelled();

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.gateway;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.io.IOException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
@@ -13,19 +12,21 @@ import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.grpc.Backpressure;
-import org.kvorum.http.grpc.LargeMessageSender;
 import org.kvorum.http.grpc.MountedMethod;
+import org.kvorum.http.grpc.PacedMessage;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 
 /** Responds to a unary call as JSON. */
-final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessageSender.Sink {
+final class GatewayUnary extends GatewayCall implements UnaryReply {
     private final RpcMethod.Unary method;
     private final HttpBody body;
 
-    /** The backpressure of a streamed response; {@code null} if it is sent in one piece. */
-    private volatile @Nullable Backpressure paced;
+    /** Continues a long response. */
+    private volatile Runnable paced = () -> {};
+
+    /** Whether a part of a long response is sent. */
+    private volatile boolean begun;
 
     /** A deadline may expire before the handler responds. */
     private final AtomicBoolean answered = new AtomicBoolean();
@@ -123,56 +124,53 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
 
     @Override
     public void send(LargeMessage response) {
-        var charged = charge(response, this);
-        if (charged != null) {
-            gateway.largeResponses.stream(charged, this);
+        var charged = charge(response, Integer.MAX_VALUE, this);
+        if (charged == null) {
+            return;
         }
-    }
-
-    @Override
-    public String owner() {
-        return counted().owner();
+        var json = new JsonStream(descriptor.getOutputType(), charged.length(), "", "");
+        var pieces = new PacedMessage(
+                gateway.largeResponses,
+                charged,
+                this,
+                exchange::isReady,
+                (remaining, bytes) -> json.convert(charged, bytes, this::sendPiece),
+                error -> end(error, (int) charged.length()));
+        paced = pieces.wakeUp();
+        onCancel(paced);
+        pieces.start();
     }
 
     @Override
     public void ready() {
-        var waiting = paced;
-        if (waiting != null) {
-            waiting.wake();
-        }
+        paced.run();
     }
 
-    @Override
-    public void stream(LargeMessage response) {
-        try {
-            write(response);
-        } finally {
-            release();
+    private void sendPiece(Bytes piece) {
+        if (!begun) {
+            if (!answered.compareAndSet(false, true)) {
+                throw new CancellationException();
+            }
+            begun = true;
+            stopDeadline();
+            exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
+            exchange.begin(200, "application/json");
         }
+        exchange.part(piece);
     }
 
-    private void write(LargeMessage response) {
-        if (!answered.compareAndSet(false, true)) {
-            return;
-        }
-        stopDeadline();
-        exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
-        exchange.begin(200, "application/json");
-        try {
-            var backpressure = gateway.largeResponses.backpressure(exchange::isReady, this);
-            paced = backpressure;
-            var out = new PacedOutput(backpressure, exchange::part);
-            var input = CodedInputStream.newInstance(new PartsInput(response));
-            new JsonStream(input, out).write(descriptor.getOutputType());
-            out.flush();
+    private void end(@Nullable RpcException error, int length) {
+        release();
+        if (error == null) {
             exchange.end();
-            mounted.metrics().sent((int) response.length());
+            mounted.metrics().sent(length);
             countOutcome(StatusCode.OK);
-        } catch (IOException | RuntimeException | LinkageError e) {
-            var error = RpcException.of(e);
+        } else if (begun) {
             logDefect(error);
             exchange.abort();
             countOutcome(error.code());
+        } else {
+            fail(error);
         }
     }
 

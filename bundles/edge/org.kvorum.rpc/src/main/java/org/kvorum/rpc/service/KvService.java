@@ -70,8 +70,7 @@ public final class KvService extends MemberRpcService {
                     keys.range(request, context.caller()),
                     reply,
                     result -> longResponses.of(rows(result)),
-                    result -> responses.range(rows(result)),
-                    UnaryReplies.repetition(this::range, context, message, reply));
+                    result -> responses.range(rows(result)));
         }
     }
 
@@ -102,8 +101,7 @@ public final class KvService extends MemberRpcService {
                     keys.txn(request, caller),
                     reply,
                     request.isReadOnly() ? longResponses::of : result -> applied(result, caller),
-                    this::written,
-                    request.isReadOnly() ? UnaryReplies.repetition(this::txn, context, message, reply) : null);
+                    this::written);
         }
     }
 

@@ -54,9 +54,6 @@ final class RangeStream implements RequestStream {
     /** The bytes that were sent of the last read. */
     private long readBytes;
 
-    /** The estimate for the next chunk while memory is short. */
-    private long lastChunkBytes;
-
     /** The pairs of the last read, until they are sent. */
     private @Nullable StoredPairs unsent;
 
@@ -169,12 +166,11 @@ final class RangeStream implements RequestStream {
         long bytesMin = stored.isEmpty() ? 0 : Math.max(CHUNK_BYTES_MIN, stored.length(0));
         if (!out.isReady(bytesMin)) {
             // Many calls may have begun their reads at once. The pairs wait in the store.
-            lastChunkBytes = bytesMin;
-            whenReady(() -> take(request, CompletableFuture.completedFuture(rows)));
+            whenReady(bytesMin, () -> take(request, CompletableFuture.completedFuture(rows)));
             return;
         }
         // Until the connection counts the chunk as unread.
-        boolean reserved = out.isReady() && context.hold(CHUNK_BYTES_MAX);
+        boolean reserved = out.isReady(Long.MAX_VALUE) && context.hold(CHUNK_BYTES_MAX);
         try {
             var pairs = stored.first(reserved ? CHUNK_BYTES_MAX : CHUNK_BYTES_MIN);
             if (pairs.size() < stored.size() && request.sortTarget() != 0) {
@@ -182,7 +178,7 @@ final class RangeStream implements RequestStream {
                 sendChunk(pairs);
                 var rest = new RangeResult.Rows(
                         rows.revision(), stored.from(pairs.size()), rows.more(), rows.count() - pairs.size());
-                whenReady(() -> take(request, CompletableFuture.completedFuture(rest)));
+                whenReady(0, () -> take(request, CompletableFuture.completedFuture(rest)));
             } else {
                 chunkKeys = pairs.size() < stored.size() ? pairs.size() : chunkKeys;
                 send(request, rows, pairs);
@@ -196,7 +192,6 @@ final class RangeStream implements RequestStream {
         var message = KvResponses.chunk(pairs);
         sent += pairs.size();
         readBytes += message.length();
-        lastChunkBytes = message.length();
         LargeMessage.send(List.of(message), out);
     }
 
@@ -225,10 +220,10 @@ final class RangeStream implements RequestStream {
         chunkKeys = limited(request, chunkKeys);
         long pinned = request.revision() > 0 ? request.revision() : revision;
         var next = part(request, last.concat(ZERO), pinned, true);
-        whenReady(() -> take(request, read(next)));
+        whenReady(0, () -> take(request, read(next)));
     }
 
-    private void whenReady(Runnable read) {
+    private void whenReady(long bytes, Runnable read) {
         synchronized (this) {
             if (cancelled) {
                 return;
@@ -236,7 +231,7 @@ final class RangeStream implements RequestStream {
             // Set `waiting` before checking isReady(): a later call of ready() then finds the request.
             waiting = read;
         }
-        if (out.isReady(lastChunkBytes)) {
+        if (out.isReady(bytes)) {
             ready();
         }
     }

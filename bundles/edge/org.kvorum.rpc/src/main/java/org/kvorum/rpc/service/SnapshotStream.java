@@ -34,6 +34,9 @@ final class SnapshotStream implements RequestStream {
     /** These chunks are read together and sent in a row, so that the transport's loop wakes up once for all of them. */
     private static final int PIECE_CHUNKS = 8;
 
+    /** The same while memory is short, so that a prompt client does not wait for slow ones. */
+    private static final int SHORT_PIECE_CHUNKS = 2;
+
     /** The most pieces of a run, so that other tasks of the same loop do not wait too long. */
     private static final int RUN_PIECES = 8;
 
@@ -171,7 +174,7 @@ final class SnapshotStream implements RequestStream {
     }
 
     private boolean hasSpace() {
-        return out.isReady(Math.min(remainingBytes, PIECE_CHUNKS * CHUNK_BYTES));
+        return out.isReady(Math.min(remainingBytes, SHORT_PIECE_CHUNKS * CHUNK_BYTES));
     }
 
     /** Sends chunks while there is space. Returns whether the database is complete. */
@@ -181,7 +184,8 @@ final class SnapshotStream implements RequestStream {
                 return false;
             }
             var messages = new ArrayList<Chunk>();
-            while (messages.size() < PIECE_CHUNKS && 0 < remainingBytes) {
+            int chunks = out.isReady(Long.MAX_VALUE) ? PIECE_CHUNKS : SHORT_PIECE_CHUNKS;
+            while (messages.size() < chunks && 0 < remainingBytes) {
                 messages.add(nextChunk(source));
             }
             LargeMessage.send(messages, out);

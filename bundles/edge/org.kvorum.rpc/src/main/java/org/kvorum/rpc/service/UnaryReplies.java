@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,6 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
-import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryHandler;
 import org.kvorum.api.rpc.UnaryReply;
@@ -46,47 +44,18 @@ final class UnaryReplies {
             UnaryReply reply,
             Function<T, @Nullable LargeMessage> longEncoder,
             Function<T, Bytes> encoder) {
-        respond(result, reply, longEncoder, encoder, null);
-    }
-
-    /**
-     * Responds like {@link #respond(CompletableFuture, UnaryReply, Function, Function)}.
-     *
-     * @param repeat see {@link UnaryReply#sendOrRepeat}; {@code null} if the call may have changed something
-     */
-    static <T> void respond(
-            CompletableFuture<T> result,
-            UnaryReply reply,
-            Function<T, @Nullable LargeMessage> longEncoder,
-            Function<T, Bytes> encoder,
-            @Nullable Runnable repeat) {
         // Fast path: many reads are complete already.
         if (result.isDone() && !result.isCompletedExceptionally()) {
-            send(reply, longEncoder, encoder, repeat, result.join());
+            send(reply, longEncoder, encoder, result.join());
             return;
         }
         var _ = result.whenComplete(UnexpectedErrors.logged((value, failure) -> {
             if (failure != null) {
                 reply.fail(RpcException.of(failure));
             } else {
-                send(reply, longEncoder, encoder, repeat, value);
+                send(reply, longEncoder, encoder, value);
             }
         }));
-    }
-
-    /** Returns a task for {@link UnaryReply#sendOrRepeat} that passes the call to its handler again. */
-    static Runnable repetition(UnaryHandler handler, RpcContext context, Bytes request, UnaryReply reply) {
-        return () -> {
-            try {
-                if (context.isCancelled()) {
-                    reply.fail(RpcException.of(new CancellationException()));
-                } else {
-                    handler.handle(context, request, reply);
-                }
-            } catch (RuntimeException e) {
-                reply.fail(RpcException.of(e));
-            }
-        };
     }
 
     /** Rejects the call if there is an error; returns whether it did. */
@@ -99,11 +68,7 @@ final class UnaryReplies {
     }
 
     private static <T> void send(
-            UnaryReply reply,
-            Function<T, @Nullable LargeMessage> longEncoder,
-            Function<T, Bytes> encoder,
-            @Nullable Runnable repeat,
-            T value) {
+            UnaryReply reply, Function<T, @Nullable LargeMessage> longEncoder, Function<T, Bytes> encoder, T value) {
         LargeMessage longResponse;
         Bytes response;
         try {
@@ -115,8 +80,6 @@ final class UnaryReplies {
         }
         if (longResponse != null) {
             reply.send(longResponse);
-        } else if (repeat != null) {
-            reply.sendOrRepeat(response, repeat);
         } else {
             reply.send(response);
         }

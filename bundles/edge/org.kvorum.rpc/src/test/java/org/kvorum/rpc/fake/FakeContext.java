@@ -5,13 +5,8 @@ import java.util.Optional;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.rpc.RpcContext;
 
-/** The context of a call without metadata. It is canceled from the beginning, or never. */
-public record FakeContext(Caller caller, String remoteAddress, boolean isCancelled) implements RpcContext {
-    /** Creates the context of a call that is never canceled. */
-    public FakeContext(Caller caller, String remoteAddress) {
-        this(caller, remoteAddress, false);
-    }
-
+/** The context of a call without metadata, which is never canceled. */
+public record FakeContext(Caller caller, String remoteAddress) implements RpcContext {
     /** Returns the context of a user. */
     public static FakeContext user(String name) {
         return new FakeContext(Caller.user(name, 1, ""), "192.0.2.1:5");
@@ -24,4 +19,9 @@ public record FakeContext(Caller caller, String remoteAddress, boolean isCancell
 
     @Override
     public void onCancel(Runnable action) {}
+
+    @Override
+    public boolean isCancelled() {
+        return false;
+    }
 }

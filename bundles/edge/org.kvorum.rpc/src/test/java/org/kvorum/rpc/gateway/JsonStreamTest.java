@@ -4,11 +4,11 @@ package org.kvorum.rpc.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bytes.Bytes;
@@ -25,17 +25,17 @@ final class JsonStreamTest {
     private final Random random = new Random(1);
 
     @Test
-    void writesNothingOfAnEmptyMessage() throws IOException {
+    void writesNothingOfAnEmptyMessage() {
         assertSame(RangeResponse.getDefaultInstance());
     }
 
     @Test
-    void writesLongAndShortPairs() throws IOException {
+    void writesLongAndShortPairs() {
         assertSame(range(0, 1, 100, 49_151, 49_152, 49_153, 200_000, 3).build());
     }
 
     @Test
-    void writesTransactionsWithLongAnswersInThem() throws IOException {
+    void writesTransactionsWithLongAnswersInThem() {
         var deleted = DeleteRangeResponse.newBuilder()
                 .setDeleted(2)
                 .addPrevKvs(pair(100_000))
@@ -75,12 +75,48 @@ final class JsonStreamTest {
                 .build();
     }
 
-    private void assertSame(Message message) throws IOException {
+    /** Finds where a part may end: after a field, or after the length of an embedded message. */
+    private static int findEnds(Message message, int start, List<Integer> ends) {
+        int at = start;
+        for (var field : message.getAllFields().entrySet()) {
+            var values = field.getValue() instanceof List<?> list ? list : List.of(field.getValue());
+            for (var value : values) {
+                var alone = message.newBuilderForType()
+                        .setField(field.getKey(), field.getKey().isRepeated() ? List.of(value) : value);
+                at += alone.build().getSerializedSize();
+                if (value instanceof Message embedded) {
+                    ends.add(at - embedded.getSerializedSize());
+                    assertThat(findEnds(embedded, at - embedded.getSerializedSize(), ends))
+                            .isEqualTo(at);
+                }
+                ends.add(at);
+            }
+        }
+        return at;
+    }
+
+    private void assertSame(Message message) {
+        for (int i = 0; i < 20; i++) {
+            assertSameInRandomParts(message);
+        }
+    }
+
+    private void assertSameInRandomParts(Message message) {
         var type = message.getDescriptorForType();
         var encoded = message.toByteArray();
         var out = new ByteArrayOutputStream();
 
-        new JsonStream(CodedInputStream.newInstance(encoded), out).write(type);
+        var json = new JsonStream(type, encoded.length, "", "");
+        int from = 0;
+        var ends = new ArrayList<Integer>();
+        findEnds(message, 0, ends);
+        for (int to : ends) {
+            if (from < to && to < encoded.length && random.nextBoolean()) {
+                json.convert(Bytes.wrap(encoded).slice(from, to), piece -> out.writeBytes(piece.toByteArray()));
+                from = to;
+            }
+        }
+        json.convert(Bytes.wrap(encoded).slice(from, encoded.length), piece -> out.writeBytes(piece.toByteArray()));
 
         assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(JsonMessages.decode(type, Bytes.wrap(encoded)));
     }

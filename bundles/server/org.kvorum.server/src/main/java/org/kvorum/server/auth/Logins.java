@@ -17,8 +17,8 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.FairQueue;
 import org.kvorum.concurrent.Futures;
-import org.kvorum.server.runtime.FairQueue;
 
 /**
  * Logs users in. Hashing a password takes long, so it has its own loop, which starts with the first login. Thread-safe.

@@ -3,9 +3,12 @@ package org.kvorum.server.request;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ClientCall;
+import org.kvorum.api.auth.ClientCall.ResponseMemory;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
@@ -53,6 +56,14 @@ public record Reads(
         }
     }
 
+    /** A request, the number of keys that it visits, and the job that reads them. */
+    private record Read<T>(
+            Command request,
+            long keys,
+            Owner owner,
+            @Nullable ClientCall call,
+            Callable<T> job) {}
+
     CompletableFuture<Void> readPairs(RangeRequest request, Caller caller, Runnable job) {
         var owner = Owner.of(request, caller);
         return runtime.lifecycle().track(CompletableFuture.runAsync(job, task -> largeReads.execute(owner, task)));
@@ -66,28 +77,31 @@ public record Reads(
                 runtime.lifecycle()
                         .track(read(
                                 request.serializable(),
-                                Transactions.estimateKeys(store, request),
-                                Owner.of(request, caller),
-                                caller,
-                                () -> permitted(request, caller, () -> times.range(() -> store.range(request))))));
+                                new Read<>(
+                                        request,
+                                        Transactions.estimateKeys(store, request),
+                                        Owner.of(request, caller),
+                                        caller.call(),
+                                        () -> permitted(
+                                                request, caller, () -> times.range(() -> store.range(request)))))));
     }
 
     /** Runs a transaction without writes. */
     CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
         long begun = times.now();
-        var response = runtime.lifecycle()
-                .track(read(
-                        Transactions.isSerializable(request),
-                        Transactions.estimateKeys(store, request),
-                        new Owner(caller.username(), Bytes.EMPTY),
-                        caller,
-                        () -> {
-                            var result = permitted(request, caller, () -> store.readTxn(request));
-                            if (result instanceof WriteResult.Refused refused) {
-                                throw new RequestException(refused.error());
-                            }
-                            return result;
-                        }));
+        var read = new Read<>(
+                request,
+                Transactions.estimateKeys(store, request),
+                new Owner(caller.username(), Bytes.EMPTY),
+                caller.call(),
+                () -> {
+                    var result = permitted(request, caller, () -> store.readTxn(request));
+                    if (result instanceof WriteResult.Refused refused) {
+                        throw new RequestException(refused.error());
+                    }
+                    return result;
+                });
+        var response = runtime.lifecycle().track(read(Transactions.isSerializable(request), read));
         return times.read(request, begun, response);
     }
 
@@ -121,8 +135,7 @@ public record Reads(
         }
     }
 
-    private <T> CompletableFuture<T> read(
-            boolean serializable, long keys, Owner owner, Caller caller, Callable<T> job) {
+    private <T> CompletableFuture<T> read(boolean serializable, Read<T> read) {
         if (runtime.lifecycle().isStopped()) {
             return RequestException.failed(ErrorCode.STOPPED);
         }
@@ -131,25 +144,57 @@ public record Reads(
             return RequestException.failed(ErrorCode.MEMBER_CORRUPT);
         }
         if (serializable || barrier.isOpen()) {
-            return run(keys, owner, caller, job);
+            return run(read);
         }
-        return barrier.readIndexes().read().thenCompose(done -> run(keys, owner, caller, job));
+        return barrier.readIndexes().read().thenCompose(done -> run(read));
     }
 
-    private <T> CompletableFuture<T> run(long keys, Owner owner, Caller caller, Callable<T> job) {
+    private <T> CompletableFuture<T> run(Read<T> read) {
         var result = new CompletableFuture<T>();
-        var loops = runtime.loops();
-        var call = caller.call();
-        Runnable read = () -> Futures.complete(result, job);
-        if (KEYS_AT_ONCE_MAX < keys) {
-            largeReads.execute(owner, read);
-        } else if (!loops.raft().inLoop()) {
-            read.run();
-        } else if (call == null) {
-            loops.smallReads().execute(read);
-        } else {
-            call.execute(read, loops.smallReads());
-        }
+        execute(read, () -> {
+            var memory = read.call == null ? null : read.call.memory();
+            if (memory == null || memory.isPlentiful()) {
+                Futures.complete(result, read.job);
+            } else {
+                reserveAndRun(read, memory, result);
+            }
+        });
         return result;
+    }
+
+    /** A read that waits here, after the leader's confirmation, stays linearizable: it only sees a later state. */
+    private <T> void reserveAndRun(Read<T> read, ResponseMemory memory, CompletableFuture<T> result) {
+        var reserved = ResponseSize.of(store, read.request).reserve(memory);
+        // Otherwise the memory would be reserved while other reads have their turn.
+        Executor executor = reserved.isDone() ? Runnable::run : task -> execute(read, task);
+        var _ = reserved.whenComplete((release, failure) -> {
+            if (release == null) {
+                Futures.complete(result, null, failure);
+                return;
+            }
+            executor.execute(() -> {
+                try {
+                    Futures.complete(result, () -> {
+                        require(runtime.lifecycle().isStopped() ? ErrorCode.STOPPED : null);
+                        return read.job.call();
+                    });
+                } finally {
+                    release.run();
+                }
+            });
+        });
+    }
+
+    private void execute(Read<?> read, Runnable task) {
+        var loops = runtime.loops();
+        if (KEYS_AT_ONCE_MAX < read.keys) {
+            largeReads.execute(read.owner, task);
+        } else if (!loops.raft().inLoop()) {
+            task.run();
+        } else if (read.call == null) {
+            loops.smallReads().execute(task);
+        } else {
+            read.call.execute(task, loops.smallReads());
+        }
     }
 }

@@ -16,6 +16,7 @@ import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.PutRequest;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.space.QuotaOverflow;
@@ -72,8 +73,29 @@ public final class Writes {
         this.appliedIndex = appliedIndex;
     }
 
-    /** Proposes a command of a client. Rejects it if the quota is exceeded or the member is overloaded. */
+    /**
+     * Proposes a command of a client. Rejects it if the quota is exceeded or the member is overloaded. The response of
+     * an applied write cannot wait, so a write that returns pairs waits for their memory here.
+     */
     CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
+        var call = caller.call();
+        var memory = call == null ? null : call.memory();
+        var size = memory == null ? null : ResponseSize.of(state.store(), command);
+        if (memory == null || size == null || size.isNegligible()) {
+            return proposeNow(command, caller);
+        }
+        var result = new CompletableFuture<ApplyResult>();
+        // A single put returns its previous value in memory, however long that is.
+        var reserved = command instanceof PutRequest ? memory.reserve(size.bytes(), 0) : size.reserve(memory);
+        var _ = reserved.thenCompose(release -> proposeNow(command, caller)).whenComplete((value, failure) -> {
+            // In this order, so that the response counts before its reservation ends.
+            Futures.complete(result, value, failure);
+            var _ = reserved.thenAccept(Runnable::run);
+        });
+        return runtime.lifecycle().track(result);
+    }
+
+    private CompletableFuture<ApplyResult> proposeNow(Command command, Caller caller) {
         var refusal = refusal();
         if (refusal != null) {
             return RequestException.failed(refusal);

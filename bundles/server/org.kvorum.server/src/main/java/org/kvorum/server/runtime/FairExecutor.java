@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.FairQueue;
 
 /**
  * Runs the tasks of several owners on a few loops, one task of each owner in turn. So an owner with many tasks does not

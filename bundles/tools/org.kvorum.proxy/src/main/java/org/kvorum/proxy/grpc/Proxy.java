@@ -107,7 +107,7 @@ final class Proxy implements AutoCloseable {
             Server settings, List<RpcService> services, WebPages pages, Environment environment, Metrics metrics) {
         var loops = EventLoops.start(environment.processors());
         parts.push(loops::close);
-        var largeResponses = new LargeMessageSender(0, settings.options().errors());
+        var largeResponses = new LargeMessageSender(0);
         parts.push(largeResponses::close);
         var profiling = settings.profiles() ? new Profiles(environment) : null;
         if (profiling != null) {

@@ -52,7 +52,7 @@ public interface CallTransport {
     /** Accepts this many more messages of the client. Others wait in the transport, and finally in the client. */
     void request(int messages);
 
-    /** Returns whether fewer bytes than {@linkplain #readyBytes the limit} wait to be sent. */
+    /** Returns whether few bytes wait to be sent: less than {@linkplain #readyBytes the limit}, and the share. */
     boolean isReady();
 
     /** Sets the number of waiting bytes from which on the call is not ready. */
@@ -63,18 +63,6 @@ public interface CallTransport {
 
     /** Sends the only message, and ends the call successfully. */
     void respond(Bytes message);
-
-    /**
-     * Runs one of two tasks, now or later.
-     *
-     * @param length the length of the response
-     * @param respond calls {@link #respond}. If memory is short and the client has not taken its earlier such
-     *     responses, it is dropped with the response that it holds
-     * @param repeat then runs instead, when the client has taken them, or the call is canceled
-     */
-    default void respondOrRepeat(int length, Runnable respond, Runnable repeat) {
-        respond.run();
-    }
 
     /** Begins a message of this length. Its content follows with {@link #part}. */
     void begin(int length);

@@ -2,108 +2,109 @@
 package org.kvorum.http.call;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelProgressiveFuture;
+import io.netty.channel.ChannelProgressiveFutureListener;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultMessageSizeEstimator;
 import io.netty.channel.MessageSizeEstimator;
 
 /**
- * Charges a connection for the output that its socket has not taken, with any protocol, and closes it if there is not
- * enough memory. Event loop only.
+ * Charges a connection for each buffer until its socket has taken it, with any protocol. It is the handler next to the
+ * socket, so it sees what TLS has made of the output. Event loop only.
  */
-final class ChannelBacklog extends ChannelDuplexHandler {
-    /** A channel does not report each write to its socket, so a backlog is polled. */
-    private static final long POLL_MILLIS = 100;
-
+final class ChannelBacklog extends ChannelOutboundHandlerAdapter {
     private static final MessageSizeEstimator.Handle CONTENT = DefaultMessageSizeEstimator.DEFAULT.newHandle();
 
     /** Netty adds only its own entry for each buffer. */
     private static final MessageSizeEstimator WITH_OBJECTS =
             () -> message -> CONTENT.size(message) + ConnectionMemory.MESSAGE_BYTES;
 
-    /** The objects of a buffer, and Netty's entry for it. */
-    private static final int BUFFER_BYTES = ConnectionMemory.MESSAGE_BYTES + 96;
+    /** The objects of a buffer, its promises, and Netty's entry for it. */
+    private static final int BUFFER_BYTES = ConnectionMemory.MESSAGE_BYTES + 192;
 
-    private final Channel channel;
-    private final ConnectionMemory.Account memory;
-    private long chargedBytes;
+    /** Netty's allocator rounds up to a power of two, except for a record of TLS and for very large buffers. */
+    private static final int RECORD_BYTES = 16 * 1024 + 512;
 
-    /** The part of {@link #chargedBytes} that counts as heap. */
-    private long chargedHeapBytes;
+    private static final int ROUNDED_BYTES_MAX = 1 << 20;
 
-    /** The buffers that were written since the backlog was last empty. */
-    private long buffers;
+    private final OutputPool.Account output;
+    private int buffers;
 
-    private boolean polling;
+    /** Whether a flush has left buffers in the channel. */
+    private boolean backlog;
 
-    private ChannelBacklog(Channel channel, ConnectionMemory.Account memory) {
-        this.channel = channel;
-        this.memory = memory;
+    private ChannelBacklog(OutputPool.Account output) {
+        this.output = output;
     }
 
     /** Begins to count. Call it before the first write. */
-    static void install(Channel channel, ConnectionMemory.Account memory) {
+    static void install(Channel channel, OutputPool.Account output) {
         channel.config().setMessageSizeEstimator(WITH_OBJECTS);
-        channel.pipeline().addFirst(new ChannelBacklog(channel, memory));
+        channel.pipeline().addFirst(new ChannelBacklog(output));
+    }
+
+    /** Returns the direct memory of a buffer. The channel copies any other content to such a buffer. */
+    private static long allocatedBytes(int length) {
+        if (length <= 1 || length > ROUNDED_BYTES_MAX) {
+            return length;
+        }
+        long rounded = 2L * Integer.highestOneBit(length - 1);
+        return length <= RECORD_BYTES ? Math.min(rounded, RECORD_BYTES) : rounded;
     }
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        buffers++;
-        var _ = ctx.write(message, promise);
+        long bytes = allocatedBytes(CONTENT.size(message));
+        count(bytes, 1);
+        var _ = ctx.write(message, ctx.newProgressivePromise().addListener(new Written(bytes, promise)));
     }
 
     @Override
     public void flush(ChannelHandlerContext ctx) {
         ctx.flush();
-        charge();
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (channel.isWritable()) {
-            charge();
-        }
-        ctx.fireChannelWritabilityChanged();
-    }
-
-    private void charge() {
-        long bytes = pendingBytes();
-        buffers = bytes == 0 ? 0 : buffers;
-        // The channel copies each content to direct memory.
-        long heapBytes = memory.isTrusted() ? Math.min(bytes, buffers * BUFFER_BYTES) : bytes;
-        long change = bytes - chargedBytes;
-        long heapChange = heapBytes - chargedHeapBytes;
-        if ((change != 0 || heapChange != 0)
-                && !(memory.useForResponses(heapChange, change < 0) && memory.useForChannel(change - heapChange))) {
-            memory.disconnectNow();
-            return;
-        }
-        chargedBytes = bytes;
-        chargedHeapBytes = heapBytes;
-        if (bytes > 0 && !polling) {
-            polling = true;
-            memory.later(POLL_MILLIS, () -> {
-                polling = false;
-                charge();
-                if (chargedBytes == 0) {
-                    // Output may have waited for this: see Account.isChannelFull.
-                    channel.pipeline().fireChannelWritabilityChanged();
-                }
-            });
+        if (buffers > 0) {
+            backlog = true;
+            output.socket(true, false);
         }
     }
 
-    /** Netty reports only the distance to the next water mark. */
-    private long pendingBytes() {
-        var marks = channel.config().getWriteBufferWaterMark();
-        long free = channel.bytesBeforeUnwritable();
-        if (free > 0) {
-            return marks.high() + 1L - free;
+    private void count(long directBytes, int change) {
+        buffers += change;
+        output.add(directBytes + (long) change * BUFFER_BYTES);
+    }
+
+    private void read() {
+        if (backlog) {
+            backlog = buffers > 0;
+            output.socket(backlog, true);
         }
-        long excess = channel.bytesBeforeWritable();
-        boolean isClosed = excess == Long.MAX_VALUE;
-        return isClosed ? 0 : marks.low() - 1L + excess;
+    }
+
+    private final class Written implements ChannelProgressiveFutureListener {
+        private final long bytes;
+        private final ChannelPromise promise;
+
+        Written(long bytes, ChannelPromise promise) {
+            this.bytes = bytes;
+            this.promise = promise;
+        }
+
+        @Override
+        public void operationProgressed(ChannelProgressiveFuture write, long progress, long total) {
+            read();
+        }
+
+        @Override
+        public void operationComplete(ChannelProgressiveFuture write) {
+            count(-bytes, -1);
+            read();
+            if (write.isSuccess()) {
+                promise.trySuccess();
+            } else {
+                promise.tryFailure(write.cause());
+            }
+        }
     }
 }

@@ -3,27 +3,19 @@ package org.kvorum.http.call;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
 import org.kvorum.concurrent.Ticker;
-import org.kvorum.sockets.AddressText;
-import org.kvorum.sockets.UnexpectedErrors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The memory of connections: their requests until they are answered, whatever those have become, and responses that
- * clients do not read. Thread-safe.
+ * The memory of connections: their requests until they are answered, whatever those have become. Thread-safe.
  *
  * <p>A connection is untrusted until one of its calls shows credentials, or needs none. The limits keep memory free for
  * connections that need little, and for trusted ones:
@@ -31,16 +23,13 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   0        1/4         1/2                  7/8      1
  *   |---------|-----------|--------------------|-------|
- *   untrusted  small ones; trusted              small connections, and responses
+ *   untrusted  small ones; trusted              small connections and claims
  *              then the oldest is closed
  * </pre>
  *
- * <p>An unsent message is charged what it keeps alive, until it is dropped: {@linkplain Account#queue on its way} to
- * the event loop, {@linkplain Account#useForResponses in an HTTP/2 stream}, and {@linkplain ChannelBacklog in the
- * channel}. The bytes in channels are outside the heap, so trusted connections have a separate limit for them.
- *
- * <p>Streams wait before their responses exhaust the memory. Clients that do not read must not keep it from those that
- * do, so their connections are then closed.
+ * <p>Responses are counted apart, so that those which clients do not read never cause a refusal. One {@link OutputPool}
+ * has the bytes that wait to be sent. Another has the results of long responses, whose values wait in the store: they
+ * end only when their pieces are sent, so they must not take the memory for those.
  */
 public final class ConnectionMemory {
     /** The objects of a call, approximately. */
@@ -49,7 +38,6 @@ public final class ConnectionMemory {
     /** The objects of a message that waits, or of a buffer in a channel, approximately. */
     public static final int MESSAGE_BYTES = 160;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionMemory.class);
     private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf("kvorum.memory");
 
     /** The objects of an idle connection, approximately. */
@@ -68,40 +56,40 @@ public final class ConnectionMemory {
     /** After this time, a server has given up every request that does not wait by design. */
     private static final int ABANDONED_SECONDS = 30;
 
-    /** A client that has read nothing for this long is stalled. */
-    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    private static final int FEW_READERS = 8;
-
     private final ServerErrors errors;
     private final Ticker ticker;
+    private final ToLongFunction<Channel> millisSinceSent;
     private final Pool all;
 
     /** The part of {@link #all} that untrusted connections use. */
     private final Pool untrustedPool;
 
-    /** The bytes that wait in the channels of trusted connections. */
-    private final Pool channels;
+    private final OutputPool outputPool;
+    private final OutputPool resultPool;
 
     /** The untrusted connections, the oldest first. Guards itself. */
     private final Set<Channel> untrustedConnections = new LinkedHashSet<>();
 
-    /** The connections with unread responses, the least recently read first. Guards itself. */
-    private final Set<Account> slowReaders = new LinkedHashSet<>();
-
-    /** The part of {@link #all} for responses, plus {@link #channels}. */
-    private final AtomicLong unreadBytes = new AtomicLong();
-
-    /** The responses on their way to an event loop, which {@link #all} does not count yet. */
-    private final AtomicLong queuedBytes = new AtomicLong();
-
-    /** Creates the memory in a pool, which others may use too. */
+    /** Creates the memory in a pool, which only this server uses. */
     public ConnectionMemory(Pool all, ServerErrors errors, Ticker ticker) {
+        this(all, all.bytesMax(), errors, ticker, connection -> Long.MAX_VALUE);
+    }
+
+    /**
+     * Creates the memory in a pool, which others may use too.
+     *
+     * @param partBytes this server's part of the pool, from which the limits for its responses are derived
+     * @param millisSinceSent see {@link org.kvorum.sockets.Sockets#millisSinceSent}
+     */
+    public ConnectionMemory(
+            Pool all, long partBytes, ServerErrors errors, Ticker ticker, ToLongFunction<Channel> millisSinceSent) {
+        this.millisSinceSent = millisSinceSent;
         this.ticker = ticker;
         this.all = all;
         this.untrustedPool = new Pool(all.bytesMax());
         // By default, Netty's direct memory is 1.5 times the pool, and the peers need some of it.
-        this.channels = new Pool(all.bytesMax() / 4 * 5);
+        this.outputPool = new OutputPool(partBytes / 2, all.bytesMax() / 3 * 4);
+        this.resultPool = new OutputPool(partBytes / 2, all.bytesMax());
         this.errors = errors;
     }
 
@@ -126,7 +114,7 @@ public final class ConnectionMemory {
             untrustedConnections.add(connection);
         }
         connection.closeFuture().addListener(closed -> account.close());
-        ChannelBacklog.install(connection, account);
+        ChannelBacklog.install(connection, account.output);
         if (!admitted) {
             var _ = connection.close();
         }
@@ -138,11 +126,14 @@ public final class ConnectionMemory {
         return connection.attr(ACCOUNT).get();
     }
 
-    private boolean take(long bytes, boolean untrusted, boolean small, long limit, @Nullable Account responder) {
+    /** Returns what responses hold. */
+    public long responseBytes() {
+        return outputPool.used() + resultPool.used();
+    }
+
+    private boolean take(long bytes, boolean untrusted, boolean small, long limit) {
         long max = all.bytesMax();
-        // Idle connections must not keep a client from reading a response that needs no credentials, such as metrics.
-        long untrustedLimit = small ? max / 2 : responder == null ? max / 4 : max / 16 * 9;
-        if (untrusted && !untrustedPool.take(bytes, untrustedLimit)) {
+        if (untrusted && !untrustedPool.take(bytes, small ? max / 2 : max / 4)) {
             if (!small) {
                 return false;
             }
@@ -154,13 +145,7 @@ public final class ConnectionMemory {
                 return false;
             }
         }
-        // The evicted connections release their memory asynchronously, on their event loops.
-        boolean taken = all.take(bytes, limit)
-                || (evict(bytes, untrusted ? null : responder) && all.take(bytes, limit + max / 4));
-        if (!taken && small && unreadBytes.get() > SMALL_BYTES) {
-            // Unread responses can take all of the above before their clients count as stalled.
-            taken = all.take(bytes, max + max / 4 + max / 16);
-        }
+        boolean taken = all.take(bytes, limit);
         if (!taken && untrusted) {
             untrustedPool.release(bytes);
         }
@@ -168,43 +153,11 @@ public final class ConnectionMemory {
     }
 
     private long largeLimit() {
-        return channels.used() > channels.bytesMax() / 8 * 7 ? 0 : all.bytesMax() / 8 * 7;
-    }
-
-    /**
-     * Closes all stalled connections, if that frees enough. Returns whether it has closed any.
-     *
-     * @param responder a connection that is closed itself without the memory, so those that have read less recently
-     *     need not be stalled; {@code null} for a request, which can be refused
-     */
-    private boolean evict(long bytes, @Nullable Account responder) {
-        var evicted = new ArrayList<Account>();
-        synchronized (slowReaders) {
-            long freed = 0;
-            for (var reader : slowReaders) {
-                boolean stalled = ticker.nanos() - reader.lastReadNanos > STALLED_NANOS;
-                if (reader.equals(responder) || !(stalled || (responder != null && freed < bytes))) {
-                    break;
-                }
-                evicted.add(reader);
-                freed += reader.unread;
-            }
-            if (freed < bytes) {
-                return false;
-            }
-            evicted.forEach(slowReaders::remove);
-        }
-        evicted.forEach(Account::disconnect);
-        return true;
-    }
-
-    /** Returns whether large requests must be refused. Closes stalled connections instead, if there are any. */
-    private boolean isFullAfterEviction() {
-        return all.used() > largeLimit() && !evict(1, null);
+        return all.bytesMax() / 8 * 7;
     }
 
     private boolean isShort(boolean untrusted) {
-        return isFullAfterEviction() || (untrusted && untrustedPool.used() > all.bytesMax() / 4);
+        return all.used() > largeLimit() || (untrusted && untrustedPool.used() > all.bytesMax() / 4);
     }
 
     private void release(long bytes, boolean untrusted) {
@@ -232,16 +185,13 @@ public final class ConnectionMemory {
     /** Counts the memory that one connection uses. Thread-safe. */
     public final class Account {
         private final @Nullable Channel connection;
+        private final ReadProgress client;
+        private final OutputPool.Account output;
+        private final OutputPool.Account results;
         private volatile boolean trusted;
 
         /** Whether {@link #taken} is counted as untrusted. */
         private boolean untrusted;
-
-        /**
-         * Whether responses have taken memory beyond the limit for requests, whose spare part is not for new requests
-         * either.
-         */
-        private boolean beyond;
 
         /**
          * Whether the client has left calls that are still counted, when memory was short. It gets no more until that
@@ -253,21 +203,28 @@ public final class ConnectionMemory {
         private long taken;
         private boolean closed;
 
-        /** The part of {@link #used} for responses, plus {@link #inChannel}. */
-        private volatile long unread;
-
-        /** What the connection has taken from {@link #channels}. Only the event loop changes it. */
-        private long inChannel;
-
-        private final AtomicLong queued = new AtomicLong();
-
-        /** When the client last took a part of them. Guarded by {@link #slowReaders}. */
-        private long lastReadNanos;
-
         private Account(@Nullable Channel connection) {
             this.connection = connection;
             this.trusted = connection == null;
             this.untrusted = connection != null;
+            this.client = new ReadProgress(connection, ticker, millisSinceSent);
+            this.output = outputPool.open(client, trusted, true);
+            this.results = resultPool.open(client, true, false);
+        }
+
+        /** Returns the memory for the bytes that wait to be sent. */
+        public OutputPool.Account output() {
+            return output;
+        }
+
+        /** Returns the memory for the results of long responses. */
+        public OutputPool.Account results() {
+            return results;
+        }
+
+        /** Runs a task on the event loop, after the earlier ones; never if there is none. */
+        public void later(long millis, Runnable task) {
+            client.later(millis, task);
         }
 
         /** Returns the event loop of the connection; {@code null} if there is no connection. */
@@ -280,6 +237,11 @@ public final class ConnectionMemory {
             return errors.noMemory();
         }
 
+        /** Returns the error for a long response for which there is not enough memory. */
+        public RpcException largeResponseRefusal() {
+            return errors.noMemoryForLargeResponses();
+        }
+
         /** Returns whether the client has shown credentials, or needs none. */
         public boolean isTrusted() {
             return trusted;
@@ -289,6 +251,7 @@ public final class ConnectionMemory {
         public void trust() {
             if (!trusted) {
                 trusted = true;
+                output.trust();
                 forget();
             }
         }
@@ -303,8 +266,37 @@ public final class ConnectionMemory {
          * Adds the change to what the connection uses. Returns {@code false}, and adds nothing, if there is not enough
          * memory.
          */
-        public boolean use(long change) {
-            return use(change, false);
+        public synchronized boolean use(long change) {
+            if (closed) {
+                return true;
+            }
+            if (untrusted && trusted) {
+                untrusted = false;
+                untrustedPool.release(taken);
+            }
+            if (change > 0) {
+                overdrawn = overdrawn && isShort(untrusted);
+                // The responses that cannot wait, such as those of writes, count like the requests of their client.
+                if (overdrawn || output.held() > largeLimit()) {
+                    return false;
+                }
+            }
+            long next = used + change;
+            long spare = next <= 2 * SPARE_BYTES_MIN || all.used() > all.bytesMax() / 2
+                    ? SPARE_BYTES_MIN
+                    : Math.min(next / 2, SPARE_BYTES_MAX);
+            if (next > taken) {
+                boolean small = next <= SMALL_BYTES;
+                if (!take(next + spare - taken, untrusted, small, small ? all.bytesMax() : largeLimit())) {
+                    return false;
+                }
+                taken = next + spare;
+            } else if (taken - next > 2 * (spare + SPARE_BYTES_MIN)) {
+                release(taken - next - spare, untrusted);
+                taken = next + spare;
+            }
+            used = next;
+            return true;
         }
 
         /**
@@ -317,207 +309,11 @@ public final class ConnectionMemory {
                 return true;
             }
             long missing = Math.max(0, used + change - taken);
-            if (untrusted || after > 2 * SMALL_BYTES || !take(missing, false, true, all.bytesMax(), null)) {
+            if (untrusted || after > 2 * SMALL_BYTES || !take(missing, false, true, all.bytesMax())) {
                 return false;
             }
             taken += missing;
             used += change;
-            return true;
-        }
-
-        /**
-         * Like {@link #use}, for responses. They may use more than requests, because the work for them is done.
-         *
-         * @param read whether the client has taken some bytes; those of an incomplete message free no memory
-         */
-        public synchronized boolean useForResponses(long change, boolean read) {
-            if ((change == 0 && !read) || closed) {
-                return true;
-            }
-            if (change != 0 && !use(change, true)) {
-                return false;
-            }
-            countUnread(change, read);
-            return true;
-        }
-
-        /** Like {@link #useForResponses}, for the bytes in the channel of a trusted connection. */
-        synchronized boolean useForChannel(long change) {
-            if (change == 0 || closed) {
-                return true;
-            }
-            long limit = change < 0 ? Long.MAX_VALUE : channels.bytesMax();
-            if (!channels.take(change, limit) && !(evict(change, this) && channels.take(change, limit + limit / 8))) {
-                return false;
-            }
-            inChannel += change;
-            countUnread(change, false);
-            return true;
-        }
-
-        /**
-         * Returns whether more output should stay in the heap, because the channel has a backlog, and the memory for
-         * channels is more than half full, and fuller than the pool. The channel reports a change of its writability
-         * when it is empty. Event loop only.
-         */
-        public boolean isChannelFull() {
-            return hasChannelBacklog() && channels.used() > Math.max(channels.bytesMax() / 2, all.used() / 4 * 5);
-        }
-
-        /** Returns whether output waits for the socket of a trusted connection. Event loop only. */
-        public boolean hasChannelBacklog() {
-            return inChannel > 0;
-        }
-
-        /**
-         * Returns whether a response of this length should be produced again later, rather than wait behind others of
-         * its connection. That saves nothing for a short one, because its call stays in memory.
-         */
-        public boolean shouldPostpone(long length) {
-            return length > 2 * CALL_BYTES && unreadBytes.get() + queuedBytes.get() > all.bytesMax() / 3;
-        }
-
-        private void countUnread(long change, boolean read) {
-            long before = unread;
-            unread = before + change;
-            unreadBytes.addAndGet(change);
-            if (connection != null && (before == 0 || change < 0 || read)) {
-                synchronized (slowReaders) {
-                    slowReaders.remove(this);
-                    if (unread > 0) {
-                        lastReadNanos = ticker.nanos();
-                        slowReaders.add(this);
-                    }
-                }
-            }
-        }
-
-        /** Counts a response that was just passed to the event loop, until that has written it. */
-        public void queue(long length) {
-            if (connection == null) {
-                return;
-            }
-            long bytes = length + MESSAGE_BYTES;
-            queuedBytes.addAndGet(bytes);
-            if (queued.getAndAdd(bytes) == 0) {
-                later(0, () -> queuedBytes.addAndGet(-queued.getAndSet(0)));
-            }
-        }
-
-        /**
-         * Returns whether a response may be passed to the event loop. Streams that wait for {@link #admits} stay below
-         * this limit. It is for many that send a long message without waiting, faster than the event loops take them.
-         */
-        public boolean canQueue(long length) {
-            return length <= SPARE_BYTES_MIN
-                    || !isQueueLong()
-                    || all.used() + queuedBytes.get() <= all.bytesMax() / 4 * 5;
-        }
-
-        /** Returns whether the responses on their way to the event loops take more than an eighth of the memory. */
-        public boolean isQueueLong() {
-            return connection != null && queuedBytes.get() > all.bytesMax() / 8;
-        }
-
-        /** Runs a task on the event loop, after the earlier ones; never if the loop has stopped. */
-        public void later(long millis, Runnable task) {
-            var loop = Objects.requireNonNull(connection).eventLoop();
-            try {
-                if (millis == 0) {
-                    loop.execute(task);
-                } else {
-                    var _ = UnexpectedErrors.watched(loop.schedule(task, millis, TimeUnit.MILLISECONDS));
-                }
-            } catch (RejectedExecutionException stopped) {
-                // The connection has ended with its loop.
-            }
-        }
-
-        /**
-         * Returns whether there is memory for a response that can wait; if not, closes the stalled connections. All
-         * responses may use two thirds of the memory that nothing else uses. A client that has not read its earlier
-         * ones waits from one third on, so that it does not delay the others. Beyond these limits, the connections with
-         * unread responses and this one divide up to another eighth, so that a small message does not wait for other
-         * clients.
-         *
-         * @param bytes the length of the response; {@link Long#MAX_VALUE} if it is unknown
-         */
-        public boolean admits(long bytes) {
-            long responses = unreadBytes.get();
-            long total = all.used() + channels.used();
-            long third = Math.max(0, all.bytesMax() - total + responses) / 3;
-            if (responses + queuedBytes.get() <= (unread > SMALL_BYTES ? third : 2 * third)) {
-                return true;
-            }
-            evict(1, null);
-            synchronized (slowReaders) {
-                long rest = Math.max(all.bytesMax() / 128, Math.min(all.bytesMax() / 8, largeLimit() - all.used()));
-                long share = (rest - queuedBytes.get()) / (slowReaders.size() + 1);
-                if (bytes <= Math.max(SPARE_BYTES_MIN, share) - unread - queued.get()) {
-                    return true;
-                }
-                // Responses that could not wait may have taken more. A few such clients must not stop all streams.
-                return unread == 0
-                        && slowReaders.size() < FEW_READERS
-                        && total + 4 * queuedBytes.get() <= all.bytesMax();
-            }
-        }
-
-        private void disconnect() {
-            // Not immediately, because it may be the connection that is being read.
-            later(0, this::disconnectNow);
-        }
-
-        /** Closes the connection of a client that does not read. Event loop only. */
-        void disconnectNow() {
-            var channel = Objects.requireNonNull(connection);
-            var first = channel.pipeline().firstContext();
-            if (channel.isActive() && first != null) {
-                LOG.atWarn()
-                        .addKeyValue("remote-addr", AddressText.of(channel.remoteAddress()))
-                        .addKeyValue("unread-bytes", unread)
-                        .log("closing the connection of a client that does not read its responses, to free memory");
-                // This bypasses TLS, which would wait for the client to read its last message.
-                var _ = first.close();
-            }
-        }
-
-        private synchronized boolean use(long change, boolean answers) {
-            if (closed) {
-                return true;
-            }
-            if (untrusted && trusted) {
-                untrusted = false;
-                untrustedPool.release(taken);
-            }
-            if (overdrawn && !answers && change > 0) {
-                overdrawn = isShort(untrusted);
-                if (overdrawn) {
-                    return false;
-                }
-            }
-            long next = used + change;
-            if (beyond && !answers && change > 0 && next > SMALL_BYTES) {
-                beyond = isFullAfterEviction();
-                if (beyond) {
-                    return false;
-                }
-            }
-            long spare = Math.max(
-                    SPARE_BYTES_MIN, Math.min(SPARE_BYTES_MAX, (answers ? 0 : next - (unread - inChannel)) / 2));
-            if (next > taken) {
-                boolean small = next <= SMALL_BYTES;
-                long limit = small || answers ? all.bytesMax() : largeLimit();
-                if (!take(next + spare - taken, untrusted, small, limit, answers ? this : null)) {
-                    return false;
-                }
-                beyond |= answers && all.used() > largeLimit();
-                taken = next + spare;
-            } else if (taken - next > 2 * (spare + SPARE_BYTES_MIN)) {
-                release(taken - next - spare, untrusted);
-                taken = next + spare;
-            }
-            used = next;
             return true;
         }
 
@@ -529,17 +325,17 @@ public final class ConnectionMemory {
         }
 
         /** Returns everything but the claims, at the end of the connection. */
-        public synchronized void close() {
-            if (!closed) {
+        public void close() {
+            synchronized (this) {
+                if (closed) {
+                    return;
+                }
                 closed = true;
                 release(taken, untrusted);
-                channels.release(inChannel);
-                unreadBytes.addAndGet(-unread);
-                forget();
-                synchronized (slowReaders) {
-                    slowReaders.remove(this);
-                }
             }
+            forget();
+            output.close();
+            results.close();
         }
     }
 
@@ -564,9 +360,11 @@ public final class ConnectionMemory {
             if (closed) {
                 return true;
             }
+            // A burst of large requests must not refuse a watcher, whose client would take that as final.
+            long limit = held + change <= SMALL_BYTES ? all.bytesMax() / 16 * 15 : largeLimit();
             if (change <= 0) {
                 release(-change, untrusted);
-            } else if (!take(change, untrusted, false, largeLimit(), null)) {
+            } else if (!take(change, untrusted, false, limit)) {
                 return false;
             }
             held += change;

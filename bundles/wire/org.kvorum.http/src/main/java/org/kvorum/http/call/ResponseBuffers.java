@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ResponseBuffers {
     /** The capacity of a pooled buffer. */
-    static final int BYTES = 256 * 1024;
+    public static final int BYTES = 256 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(ResponseBuffers.class);
     private static final int SLOTS_MAX = 64;
@@ -51,13 +51,17 @@ public final class ResponseBuffers {
                 Collections.nCopies((int) Math.min(SLOTS_MAX, bytesMax / BYTES), new WeakReference<>(null)));
     }
 
+    /** Returns the length of the next piece: the wanted one, or more if a part cannot be split, or the rest. */
+    public static int pieceBytes(LargeMessage message, long remaining, int wanted) {
+        return (int) Math.min(remaining, Math.max(wanted, message.partBytesMax()));
+    }
+
     /**
      * Reads the next piece of a message. The caller owns the result. May block.
      *
-     * @param remaining the bytes of the message that are not read yet; positive
+     * @param bytes the most to read; see {@link #pieceBytes}
      */
-    public ByteBuf next(LargeMessage message, long remaining) {
-        int bytes = (int) Math.min(remaining, Math.max(BYTES, message.partBytesMax()));
+    public ByteBuf next(LargeMessage message, int bytes) {
         var piece = bytes <= BYTES ? take(bytes) : null;
         piece = piece == null ? Unpooled.wrappedBuffer(new byte[bytes]) : piece;
         boolean filled = false;
@@ -65,7 +69,7 @@ public final class ResponseBuffers {
             var target = piece.nioBuffer(0, bytes);
             message.read(target);
             if (target.position() == 0) {
-                throw new IllegalStateException("a response ends " + remaining + " bytes before its length");
+                throw new IllegalStateException("a response ends before its length");
             }
             filled = true;
             return piece.setIndex(0, target.position());
@@ -85,7 +89,7 @@ public final class ResponseBuffers {
                 var pieces = new ArrayList<ByteBuf>();
                 all.add(pieces);
                 for (long remaining = message.length(); remaining > 0; ) {
-                    var piece = next(message, remaining);
+                    var piece = next(message, pieceBytes(message, remaining, BYTES));
                     pieces.add(piece);
                     remaining -= piece.readableBytes();
                 }

@@ -17,7 +17,7 @@ public record ServerErrors(String prefix) {
                 prefix + "too many requests in progress, or too many unread responses: try again later");
     }
 
-    /** Returns the error when the memory for long responses is used up. */
+    /** Returns the error when long responses that could not wait have used up their memory. */
     public RpcException noMemoryForLargeResponses() {
         return new RpcException(
                 StatusCode.RESOURCE_EXHAUSTED,

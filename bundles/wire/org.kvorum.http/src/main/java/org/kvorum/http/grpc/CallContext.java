@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -19,6 +18,7 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ConnectionMemory;
+import org.kvorum.http.call.OutputPool;
 import org.kvorum.sockets.UnexpectedErrors;
 
 /**
@@ -36,13 +36,14 @@ public abstract class CallContext implements RpcContext {
     final ClientCall counted;
 
     private final ConnectionMemory.@Nullable Account memory;
+
+    /** The memory for its responses; {@code null} if it is not counted. */
+    final @Nullable Reservations reservations;
+
     private final @Nullable String certificateUser;
     private @Nullable List<Runnable> onCancel;
     private volatile ConnectionMemory.@Nullable Claim claim;
     private volatile boolean released;
-
-    /** The length of the shortest message that waits for memory; -1 if there is none. */
-    private final AtomicLong waitingBytes = new AtomicLong(-1);
 
     @SuppressWarnings("UnusedVariable")
     private volatile int ended;
@@ -51,6 +52,7 @@ public abstract class CallContext implements RpcContext {
      * Creates the state of a new call.
      *
      * @param memory the memory of the connection; {@code null} if it is not counted
+     * @param expansion how many times longer a message is in this transport, approximately
      * @param certificateUser the user that the certificate of the client names; {@code null} if there is none
      * @param remoteAddress returns the host and port of the client
      */
@@ -58,6 +60,7 @@ public abstract class CallContext implements RpcContext {
             MountedMethod mounted,
             Interceptor interceptor,
             ConnectionMemory.@Nullable Account memory,
+            int expansion,
             @Nullable String certificateUser,
             Supplier<String> remoteAddress) {
         this.mounted = mounted;
@@ -70,6 +73,8 @@ public abstract class CallContext implements RpcContext {
                 Objects.requireNonNullElse(certificateUser, ""),
                 remoteAddress);
         counted.loop(memory == null ? null : memory.loop());
+        this.reservations = memory == null ? null : new Reservations(memory, counted, expansion);
+        counted.memory(reservations);
     }
 
     /** Returns the call as the limits of clients count it. */
@@ -140,53 +145,31 @@ public abstract class CallContext implements RpcContext {
         return open == null || open.hold(bytes);
     }
 
-    /** See {@link ConnectionMemory.Account#admits}. */
-    final boolean admits(long bytes) {
-        return memory == null || memory.admits(bytes);
-    }
-
-    /** Returns whether a stream has memory for a message of this length. If not, runs {@code ready} when it has. */
+    /** See {@link Reservations#hasRoom}. */
     protected final boolean hasMemory(long bytes, Runnable ready) {
-        if (memory == null || memory.admits(bytes)) {
-            return true;
-        }
-        if (waitingBytes.getAndUpdate(other -> other < 0 ? bytes : Math.min(other, bytes)) < 0) {
-            memory.later(PacedMessage.POLL_MILLIS, () -> {
-                if (!isCancelled() && hasMemory(waitingBytes.getAndSet(-1), ready)) {
-                    ready.run();
-                }
-            });
-        }
-        return false;
+        return reservations == null || reservations.hasRoom(bytes, ready);
     }
 
     /**
      * Returns whether a message of this length may be passed to the transport. If not, ends the stream with a status
-     * that lets its client resume. See {@link ConnectionMemory.Account#canQueue}.
+     * that lets its client resume. That happens only if producers do not wait, and outrun the event loops.
      */
     protected final boolean canSend(long length, Interceptor.Stream stream) {
-        if (memory == null || memory.canQueue(length)) {
+        if (memory == null
+                || length <= OutputPool.SMALL_BYTES
+                || !memory.output().isOverrun()) {
             return true;
         }
         stream.abort(LargeMessage.interrupted(memory.refusal()));
         return false;
     }
 
-    /**
-     * Counts a message of a stream, after it was passed to the transport.
-     *
-     * @param encodedBytes its size in the transport, as far as it was not passed in earlier pieces
-     */
-    protected final void sent(int length, int encodedBytes) {
+    /** Counts a message of a stream, after it was passed to the transport. */
+    protected final void sent(int length) {
         counted.responded(length);
         mounted.metrics().sent(length);
-        queued(encodedBytes);
-    }
-
-    /** Counts a message or a piece of one, after it was passed to the transport. */
-    final void queued(int bytes) {
-        if (memory != null && bytes > 0) {
-            memory.queue(bytes);
+        if (reservations != null) {
+            reservations.sent(length);
         }
     }
 
@@ -197,17 +180,29 @@ public abstract class CallContext implements RpcContext {
 
     /**
      * Charges the call for a long response. For the limits, the call then lasts until the returned message is released.
-     * Returns {@code null}, and fails the reply, if there is not enough memory.
+     * Returns {@code null}, and fails the reply, if it cannot be sent.
+     *
+     * @param lengthMax the longest message that the client accepts
      */
-    public final @Nullable LargeMessage charge(LargeMessage response, UnaryReply reply) {
-        var refusal = holdOrRefuse(response.heldBytes());
+    public final @Nullable LargeMessage charge(LargeMessage response, long lengthMax, UnaryReply reply) {
+        RpcException refusal = null;
+        if (response.length() > lengthMax) {
+            refusal = new RpcException(
+                    StatusCode.RESOURCE_EXHAUSTED,
+                    "trying to send message larger than max (" + response.length() + " vs. " + lengthMax + ")"
+                            + (lengthMax == Integer.MAX_VALUE ? ": paginate with a limit" : ""));
+        } else if (memory != null && memory.results().isOverrun() && !counted.isApplied()) {
+            // Some results have no estimate, such as a list of leases, or of keys that are deleted by now.
+            refusal = memory.largeResponseRefusal();
+        }
         if (refusal != null) {
             response.release();
             reply.fail(refusal);
             return null;
         }
         counted.responded(response.length());
-        return new CountedMessage(response, counted);
+        return new CountedMessage(
+                response, counted, memory == null ? () -> {} : memory.results().take(response.heldBytes()));
     }
 
     /**
@@ -270,6 +265,9 @@ public abstract class CallContext implements RpcContext {
             counted.cancel();
             actions = onCancel == null ? List.of() : onCancel;
             onCancel = null;
+        }
+        if (reservations != null) {
+            reservations.cancel();
         }
         actions.forEach(Runnable::run);
         return true;

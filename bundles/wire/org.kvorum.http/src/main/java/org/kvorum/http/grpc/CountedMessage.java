@@ -6,7 +6,7 @@ import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.rpc.LargeMessage;
 
 /** A long response. For the limits, its call lasts until it is released. */
-record CountedMessage(LargeMessage message, ClientCall call) implements LargeMessage {
+record CountedMessage(LargeMessage message, ClientCall call, Runnable free) implements LargeMessage {
     @Override
     public long length() {
         return message.length();
@@ -31,5 +31,6 @@ record CountedMessage(LargeMessage message, ClientCall call) implements LargeMes
     public void release() {
         call.end();
         message.release();
+        free.run();
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
-import java.io.IOException;
 import java.util.Optional;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.StatusCode;
@@ -22,7 +21,7 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
     private final long startNanos;
 
     GrpcCall(CallTransport call, MountedMethod mounted, GrpcMethods methods) {
-        super(mounted, methods.interceptor, call.memory(), call.certificateUser(), () -> address(call));
+        super(mounted, methods.interceptor, call.memory(), 1, call.certificateUser(), () -> address(call));
         this.call = call;
         this.methods = methods;
         this.startNanos = methods.nanos();
@@ -54,20 +53,12 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
         return interceptor.decodedBytes(mounted, message);
     }
 
-    /** Sends a long message as fast as the client reads it. Blocks; fails like {@link Backpressure#awaitReady}. */
-    final void write(LargeMessage message, Backpressure backpressure) throws IOException {
-        for (long remaining = message.length(); remaining > 0; ) {
-            backpressure.awaitReady();
-            remaining -= writePiece(message, remaining);
-        }
-    }
-
     /** See {@link PacedMessage.Writer}. */
-    final int writePiece(LargeMessage message, long remaining) {
+    final int writePiece(LargeMessage message, long remaining, int bytesMax) {
         if (remaining == message.length()) {
             call.begin(Math.toIntExact(remaining));
         }
-        var piece = methods.largeResponses.buffers.next(message, remaining);
+        var piece = methods.largeResponses.buffers.next(message, bytesMax);
         int bytes = piece.readableBytes();
         call.part(piece);
         return bytes;

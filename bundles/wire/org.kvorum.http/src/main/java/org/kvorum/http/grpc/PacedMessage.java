@@ -1,62 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
-import java.io.IOException;
-import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
+import org.kvorum.http.call.ResponseBuffers;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Sends one long message of a stream, piece by piece; see {@link LargeMessage.PacedReceiver}. Between two pieces it
- * holds no thread and none of the budget of {@link LargeMessageSender}, so a client that does not read delays no other.
- * Each step causes the next one, so only one runs at a time.
+ * Sends one long message, piece by piece, and releases it. Each piece waits for its client, and then for its memory.
+ * Meanwhile it holds no thread, so a client that does not read delays no other. Each step causes the next one, so only
+ * one runs at a time.
  */
 public final class PacedMessage {
-    static final long POLL_MILLIS = 100;
+    /** The length of a piece while memory is short. With its frames, it fits into a network buffer of 64 KiB. */
+    public static final int SHORT_PIECE_BYTES = 62 * 1024;
 
-    /** The stream ends if its client does not read for this long. */
-    private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
-
-    /** Longer than for a response, because the client would only request the message again. */
-    private static final Duration TURN_TIMEOUT = Duration.ofMinutes(10);
+    /** The call ends if its client does not read for this long, because the message keeps its revision alive. */
+    private static final long READ_TIMEOUT_SECONDS = 60;
 
     private final LargeMessageSender sender;
     private final LargeMessage message;
     private final CallContext call;
     private final BooleanSupplier ready;
     private final Writer writer;
-    private final Consumer<RpcException> abort;
+    private final Outcome outcome;
 
-    /** Completes with whether the poll interval has passed. */
+    /** Completes with whether the client's time is over. */
     private final AtomicReference<CompletableFuture<Boolean>> pause = new AtomicReference<>(new CompletableFuture<>());
 
     private long remaining;
-    private int polls;
 
     /** The encoding of a protocol. */
     @ConsumerType
     public interface Writer {
         /**
-         * Reads and sends the next piece, without waiting for the client. Returns how many bytes of the message it has
-         * sent.
+         * Reads at most {@code bytesMax} further bytes of the message, and sends them, without waiting for the client.
+         * Returns how many it has sent.
          */
-        int write(long remaining) throws IOException;
+        int write(long remaining, int bytesMax);
+    }
+
+    /** Receives the end of the message, once, before it is released. */
+    @ConsumerType
+    public interface Outcome {
+        /** Called with {@code null} if the whole message is sent. Otherwise, it must end the call. */
+        void ended(@Nullable RpcException error);
     }
 
     /**
      * Creates the object.
      *
-     * @param ready returns whether the stream can take more
-     * @param abort ends the stream
+     * @param ready returns whether the transport can take more
      */
     public PacedMessage(
             LargeMessageSender sender,
@@ -64,14 +67,27 @@ public final class PacedMessage {
             CallContext call,
             BooleanSupplier ready,
             Writer writer,
-            Consumer<RpcException> abort) {
+            Outcome outcome) {
         this.sender = sender;
         this.message = message;
         this.call = call;
         this.ready = ready;
         this.writer = writer;
-        this.abort = abort;
+        this.outcome = outcome;
         this.remaining = message.length();
+    }
+
+    /** Returns the outcome for a message of a stream, whose client can resume after an error. */
+    public static <S extends CallContext & Interceptor.Stream> Outcome ofStream(S stream, LargeMessage message) {
+        CallContext call = stream;
+        return error -> {
+            if (error == null) {
+                call.sent(Math.toIntExact(message.length()));
+            } else if (!call.isCancelled()) {
+                CallContext.logDefect(error);
+                stream.abort(LargeMessage.interrupted(error));
+            }
+        };
     }
 
     /** Begins to send. Call it once. */
@@ -79,7 +95,10 @@ public final class PacedMessage {
         advance();
     }
 
-    /** Returns the action to run, on any thread, when the stream is ready again. It keeps no sent message alive. */
+    /**
+     * Returns the action to run, on any thread, when the transport is ready again or the call is canceled. It keeps no
+     * sent message alive.
+     */
     public Runnable wakeUp() {
         var current = pause;
         return () -> Objects.requireNonNull(current.get()).complete(false);
@@ -90,50 +109,66 @@ public final class PacedMessage {
         var next = new CompletableFuture<Boolean>();
         pause.set(next);
         if (call.isCancelled()) {
-            message.release();
-        } else if (hasSpace()) {
-            // A client's reads do not wait behind its watches.
-            var owner = "streams of " + call.counted.owner();
-            sender.execute(owner, message, TURN_TIMEOUT, call::isCancelled, this::sendPiece, this::fail);
-        } else if (polls * POLL_MILLIS >= (ready.getAsBoolean() ? TURN_TIMEOUT : READ_TIMEOUT).toMillis()) {
-            fail(new RpcException(StatusCode.UNAVAILABLE, "timed out waiting for the client to read"));
+            end(RpcException.of(new CancellationException()));
+        } else if (ready.getAsBoolean()) {
+            execute(this::reserve);
         } else {
-            var _ = next.completeOnTimeout(true, POLL_MILLIS, TimeUnit.MILLISECONDS)
+            var _ = next.completeOnTimeout(true, READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .whenComplete(UnexpectedErrors.logged((elapsed, failure) -> {
-                        polls += Boolean.TRUE.equals(elapsed) ? 1 : 0;
-                        advance();
+                        if (Boolean.TRUE.equals(elapsed)) {
+                            end(new RpcException(StatusCode.UNAVAILABLE, "timed out waiting for the client to read"));
+                        } else {
+                            advance();
+                        }
                     }));
         }
     }
 
-    private boolean hasSpace() {
-        return ready.getAsBoolean() && call.admits(remaining);
+    private void execute(Runnable step) {
+        sender.execute(call.counted.owner(), step);
     }
 
-    private void sendPiece() {
-        try {
-            // Other streams may have taken the memory while this one waited for its turn.
-            if (hasSpace()) {
-                int bytes = writer.write(remaining);
-                call.queued(bytes);
-                remaining -= bytes;
-                polls = 0;
+    /** Runs on the thread that reads, so that no memory is reserved while other messages have their turn. */
+    private void reserve() {
+        var memory = call.reservations;
+        boolean plentiful = memory == null || memory.isPlentiful();
+        int bytes =
+                ResponseBuffers.pieceBytes(message, remaining, plentiful ? ResponseBuffers.BYTES : SHORT_PIECE_BYTES);
+        var reserved =
+                memory == null ? CompletableFuture.<Runnable>completedFuture(() -> {}) : memory.reserveOutput(bytes);
+        boolean waits = !reserved.isDone();
+        var _ = reserved.whenComplete(UnexpectedErrors.logged((release, failure) -> {
+            if (release == null) {
+                end(RpcException.of(new CancellationException()));
+            } else if (waits) {
+                execute(() -> sendPiece(bytes, release));
+            } else {
+                sendPiece(bytes, release);
             }
-        } catch (IOException | RuntimeException | LinkageError e) {
-            fail(RpcException.of(e));
+        }));
+    }
+
+    private void sendPiece(int bytes, Runnable release) {
+        try {
+            remaining -= call.isCancelled() ? 0 : writer.write(remaining, bytes);
+        } catch (RuntimeException | LinkageError e) {
+            end(RpcException.of(e));
             return;
+        } finally {
+            release.run();
         }
         if (remaining > 0) {
             advance();
         } else {
-            call.sent(Math.toIntExact(message.length()), 0);
-            message.release();
+            end(null);
         }
     }
 
-    private void fail(RpcException error) {
-        CallContext.logDefect(error);
-        abort.accept(LargeMessage.interrupted(error));
-        message.release();
+    private void end(@Nullable RpcException error) {
+        try {
+            outcome.ended(error);
+        } finally {
+            message.release();
+        }
     }
 }

@@ -160,7 +160,7 @@ final class StreamCall extends GrpcCall
 
     @Override
     public boolean isReady() {
-        return isReady(Long.MAX_VALUE);
+        return isReady(PacedMessage.SHORT_PIECE_BYTES);
     }
 
     @Override
@@ -182,7 +182,7 @@ final class StreamCall extends GrpcCall
         synchronized (sending) {
             if (!closed) {
                 call.send(head, shared);
-                sent(length, length);
+                sent(length);
             }
         }
     }
@@ -206,7 +206,7 @@ final class StreamCall extends GrpcCall
                     read.get(i).forEach(ByteBuf::release);
                 } else {
                     call.send(read.get(i));
-                    sent(length, length);
+                    sent(length);
                 }
             }
         }
@@ -223,8 +223,8 @@ final class StreamCall extends GrpcCall
                 message,
                 this,
                 call::isReady,
-                remaining -> writePiece(message, remaining),
-                this::abort);
+                (remaining, bytes) -> writePiece(message, remaining, bytes),
+                PacedMessage.ofStream(this, message));
         paced = next.wakeUp();
         next.start();
     }
@@ -282,6 +282,7 @@ final class StreamCall extends GrpcCall
             abandon(decodedBytes(large));
         }
         if (cancel()) {
+            paced.run();
             var opened = requests;
             if (opened != null) {
                 opened.cancelled();

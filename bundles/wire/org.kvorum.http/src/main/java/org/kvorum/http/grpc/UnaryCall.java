@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -15,9 +14,12 @@ import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.InboundMessage;
 
 /** A unary call. Its events arrive on the event loop of the connection; any thread may reply. */
-final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender.Sink {
+final class UnaryCall extends GrpcCall implements UnaryReply {
     /** The most bytes of a long response that may wait in the transport. */
     private static final int READY_BYTES = 512 * 1024;
+
+    /** A shorter response is sent in one piece if there is enough memory, because that is faster. */
+    private static final int WHOLE_BYTES_MAX = 1 << 20;
 
     private final RpcMethod.Unary method;
     private @Nullable Bytes request;
@@ -25,11 +27,8 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     /** The client. It is identified only once, because that may mean to verify a signature. */
     private @Nullable Caller caller;
 
-    /** The backpressure of a streamed response; {@code null} if it is sent in one piece. */
-    private volatile @Nullable Backpressure paced;
-
-    /** Releases the memory that was reserved for the response. */
-    private volatile @Nullable Runnable whenSent;
+    /** Continues a long response. */
+    private volatile Runnable paced = () -> {};
 
     /** Whether the request was rejected already, so that no handler may respond to it; event loop only. */
     private boolean refused;
@@ -81,11 +80,6 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     }
 
     @Override
-    public String owner() {
-        return counted.owner();
-    }
-
-    @Override
     public void onCancel() {
         countOutcome(StatusCode.CANCELED);
         if (begun && request != null) {
@@ -104,35 +98,43 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     }
 
     @Override
-    public void sendOrRepeat(Bytes response, Runnable repeat) {
-        // A call that waits for its client must not hold a limit that other clients share.
-        var receipt = counted.receipt();
-        if (receipt != null) {
-            receipt.release();
-        }
-        call.respondOrRepeat(response.length(), () -> send(response), () -> {
-            // The token may have expired meanwhile.
-            caller = null;
-            repeat.run();
-        });
-    }
-
-    @Override
     public void send(LargeMessage message) {
-        var response = charge(message, this);
+        var response = charge(message, Math.min(Integer.MAX_VALUE, call.responseBytesMax()), this);
         if (response == null) {
             return;
         }
-        var answers = methods.largeResponses;
-        long length = response.length();
-        if (length > LargeMessageSender.WHOLE_BYTES_MAX || !answers.reserve(length)) {
-            answers.stream(response, this);
-            return;
+        var memory = call.memory();
+        if (response.length() <= WHOLE_BYTES_MAX
+                && (memory == null || memory.output().hasRoom(response.length(), false))) {
+            sendWhole(response);
+        } else if (call.isInProcess()) {
+            methods.largeResponses.execute(counted.owner(), () -> sendWhole(response));
+        } else {
+            sendPaced(response);
         }
-        Runnable free = () -> answers.free(length);
-        whenSent = free;
-        onCancel(free);
-        sendWhole(response);
+    }
+
+    private void sendPaced(LargeMessage response) {
+        int length = Math.toIntExact(response.length());
+        call.readyBytes(READY_BYTES);
+        var pieces = new PacedMessage(
+                methods.largeResponses,
+                response,
+                this,
+                call::isReady,
+                (remaining, bytes) -> writePiece(response, remaining, bytes),
+                error -> {
+                    if (error == null) {
+                        call.end(StatusCode.OK, "");
+                        mounted.metrics().sent(length);
+                        ended(null, length);
+                    } else {
+                        fail(error);
+                    }
+                });
+        paced = pieces.wakeUp();
+        onCancel(paced);
+        pieces.start();
     }
 
     private void sendWhole(LargeMessage response) {
@@ -154,50 +156,11 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     }
 
     @Override
-    public void onComplete() {
-        var free = whenSent;
-        if (free != null) {
-            free.run();
-        }
-    }
+    public void onComplete() {}
 
     @Override
     public void onReady() {
-        var waiting = paced;
-        if (waiting != null) {
-            waiting.wake();
-        }
-    }
-
-    @Override
-    public void stream(LargeMessage response) {
-        if (call.responseBytesMax() < response.length()) {
-            response.release();
-            fail(new RpcException(
-                    StatusCode.RESOURCE_EXHAUSTED,
-                    "trying to send message larger than max (" + response.length() + " vs. " + call.responseBytesMax()
-                            + ")"));
-            return;
-        }
-        if (call.isInProcess()) {
-            sendWhole(response);
-            return;
-        }
-        var backpressure = methods.largeResponses.backpressure(call::isReady, this);
-        paced = backpressure;
-        call.readyBytes(READY_BYTES);
-        int length = Math.toIntExact(response.length());
-        RpcException error = null;
-        try {
-            write(response, backpressure);
-            call.end(StatusCode.OK, "");
-            mounted.metrics().sent(length);
-        } catch (IOException | RuntimeException e) {
-            error = outcomeOf(RpcException.of(e));
-            logDefect(error);
-            call.end(error.code(), error.text());
-        }
-        ended(error, length);
+        paced.run();
     }
 
     @Override

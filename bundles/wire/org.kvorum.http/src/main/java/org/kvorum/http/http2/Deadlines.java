@@ -72,6 +72,7 @@ final class Deadlines {
             checkDeadlinesAt(limited.first().deadlineNanos);
         }
         writer.flush();
+        writer.report();
         connection.closeIfDone();
     }
 

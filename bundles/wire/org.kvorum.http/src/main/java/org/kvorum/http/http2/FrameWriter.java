@@ -21,8 +21,8 @@ import org.kvorum.frames.Http2Error;
  * except {@link #submit}.
  */
 final class FrameWriter {
-    /** Larger buffers are handed to the socket. */
-    private static final int WRITE_BYTES = 64 * 1024;
+    /** Larger buffers are handed to the socket. With a few short frames, this still fits into 64 KiB. */
+    private static final int WRITE_BYTES = 63 * 1024;
 
     /** The same for bytes that are not copied. */
     private static final int GATHERED_BYTES = 192 * 1024;
@@ -70,10 +70,14 @@ final class FrameWriter {
     private long streamWindow = Frames.DEFAULT_WINDOW_BYTES;
     private int frameBytesMax = Frames.DEFAULT_FRAME_BYTES_MAX;
 
-    /** The changes since {@link #charge}: of the bytes that wait in the streams, and of their memory. */
-    private long pendingChange;
+    /** The memory that the streams have dropped, and whether they have written, since {@link #report}. */
+    private long droppedBytes;
 
-    private long keptChange;
+    private boolean written;
+
+    /** The memory of the {@link #stalled} streams. */
+    private long blockedBytes;
+
     private boolean writing;
     private boolean flushNeeded;
 
@@ -105,31 +109,33 @@ final class FrameWriter {
     /** Grows the window of a stream. Returns {@code false} if it is too large then. */
     boolean growWindow(Http2Stream call, int bytes) {
         if (stalled.remove(call)) {
+            call.blocked(false);
             ready.add(call);
         }
         call.credit += bytes;
         return streamWindow + call.credit <= Integer.MAX_VALUE;
     }
 
-    /** Returns whether the window of a stream allows all its output. */
-    boolean fitsWindow(Http2Stream call) {
-        return call.pending() <= streamWindow + call.credit;
+    /** Records that a stream has dropped output, or that {@link #blockedBytes} change. */
+    void count(long dropped, long blockedChange) {
+        droppedBytes += dropped;
+        blockedBytes += blockedChange;
     }
 
-    /** Records a change of the output that waits in a stream. */
-    void count(int pending, long kept) {
-        pendingChange += pending;
-        keptChange += kept;
+    /** Returns the memory of what the streams have dropped, and reports what still waits in them. */
+    void report() {
+        releaseDropped();
+        boolean read = written;
+        written = false;
+        connection.memory().output().streams(!(waiting.isEmpty() && stalled.isEmpty()), read, blockedBytes);
     }
 
-    /** Charges the connection for the output that still waits. Returns {@code false} if there is not enough memory. */
-    boolean charge() {
-        if (!connection.memory().useForResponses(keptChange, pendingChange < 0)) {
-            return false;
+    private void releaseDropped() {
+        long dropped = droppedBytes;
+        if (dropped > 0) {
+            droppedBytes = 0;
+            connection.memory().output().add(-dropped);
         }
-        pendingChange = 0;
-        keptChange = 0;
-        return true;
     }
 
     /** Forgets a stream that has ended. */
@@ -137,6 +143,7 @@ final class FrameWriter {
         if (call.queued && !(waiting.isEmpty() && stalled.isEmpty())) {
             waiting.remove(call);
             stalled.remove(call);
+            call.blocked(false);
         }
     }
 
@@ -163,18 +170,9 @@ final class FrameWriter {
     /** Passes the submitted output to its streams, and writes as much as possible. */
     void takeSubmitted() {
         // If other requests are still being read, their responses leave together with these.
-        if (!connection.isReading()) {
-            takeSubmittedNow();
+        if (connection.isReading()) {
+            return;
         }
-    }
-
-    /** Returns whether this is the event loop, and {@link #out} has no frames of another connection. Any thread. */
-    boolean canWriteNow() {
-        return connection.isReading() || (connection.context().executor().inEventLoop() && out.length() == 0);
-    }
-
-    /** Like {@link #takeSubmitted}, also between two requests. */
-    void takeSubmittedNow() {
         List<OutboundItem> taken;
         synchronized (submission) {
             taken = submitted;
@@ -205,7 +203,9 @@ final class FrameWriter {
     private @Nullable Http2Stream nextTurn() {
         if (!(waiting.isEmpty() && stalled.isEmpty()) && window > 0 && isWritable()) {
             if (!stalled.isEmpty() && streamWindow + stalled.first().credit > 0) {
-                return stalled.pollFirst();
+                var call = stalled.removeFirst();
+                call.blocked(false);
+                return call;
             }
             if (!waiting.isEmpty()) {
                 var call = waiting.iterator().next();
@@ -248,6 +248,7 @@ final class FrameWriter {
             long allowed = Math.min(window, streamWindow + call.credit);
             if (allowed <= 0) {
                 stalled.add(call);
+                call.blocked(true);
                 return false;
             }
             if (left <= 0) {
@@ -264,9 +265,15 @@ final class FrameWriter {
                 }
             }
             int length = (int) Math.min(allowed, Math.min(frameBytesMax, call.pending()));
+            int space = Math.max(1, WRITE_BYTES - buffers.output.copiedBytes());
+            if (length > space && !connection.memory().output().isPlentiful()) {
+                // Netty would round the buffer up to 128 KiB, and it may wait long.
+                length = space;
+            }
             out.frame(length, Frames.DATA, 0, call.id);
             window -= length;
             left -= length;
+            written = true;
             keepalive.sent();
             call.write(buffers.output, length);
         }
@@ -282,7 +289,7 @@ final class FrameWriter {
         if (!channel.isWritable()) {
             flush();
         }
-        return channel.isWritable() && !connection.memory().isChannelFull();
+        return channel.isWritable();
     }
 
     private void finish(Http2Stream call, OutboundItem end) {
@@ -361,10 +368,8 @@ final class FrameWriter {
         write();
         if (flushNeeded) {
             flushNeeded = false;
-            if (pendingChange < 0 && keptChange <= 0) {
-                // The channel charges next what the streams have written. First record that the client has read.
-                var _ = charge();
-            }
+            // The channel counts these bytes now.
+            releaseDropped();
             connection.context().flush();
         }
     }

@@ -23,7 +23,10 @@ import org.kvorum.http.call.CallHandler;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.http.call.WebExchange;
+import org.kvorum.sockets.AddressText;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The server's side of one HTTP/2 connection (RFC 9113), made for gRPC. It must receive the first bytes of the client,
@@ -34,6 +37,8 @@ import org.kvorum.sockets.UnexpectedErrors;
  * connection, unless a method says otherwise.
  */
 public final class Http2Connection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
+
     /** How much a client may send on one stream before the call has accepted it. */
     static final int STREAM_WINDOW_BYTES = 1 << 20;
 
@@ -41,7 +46,6 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private static final long UNREAD_BYTES_MAX = 8L << 20;
 
     final FrameWriter writer;
-    final PostponedCalls postponed = new PostponedCalls(this);
     private final FrameReader reader;
     private final Keepalive keepalive;
     private final Deadlines deadlines;
@@ -129,6 +133,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         executeWithoutFlush(() -> {
             task.run();
             writer.flush();
+            writer.report();
         });
     }
 
@@ -172,7 +177,6 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         streams.remove(call.id);
         deadlines.remove(call);
         writer.remove(call);
-        postponed.remove(call);
     }
 
     // ---- events of the channel ----
@@ -265,6 +269,13 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void disconnect(Http2Error error) {
         if (!closing) {
+            if (error.code() == Http2Error.ENHANCE_YOUR_CALM) {
+                var address = channel().remoteAddress();
+                LOG.atWarn()
+                        .addKeyValue("remote-addr", address == null ? "" : AddressText.of(address))
+                        .addKeyValue("reason", error.getMessage())
+                        .log("closing the connection of a client that exceeds a limit");
+            }
             discardOutput();
             Frames.goAway(writer.out, lastStream, error.code(), String.valueOf(error.getMessage()));
             writer.flush();
@@ -282,7 +293,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private void discardOutput() {
         closing = true;
         streams.values().forEach(Http2Stream::discardOutput);
-        var _ = writer.charge();
+        writer.report();
     }
 
     // ---- events of the reader ----
@@ -448,10 +459,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (closing) {
             return;
         }
-        if (writer.charge()) {
-            closeIfDone();
-        } else {
+        writer.report();
+        if (memory.output().isEvicted()) {
             disconnect(notReading());
+        } else {
+            closeIfDone();
         }
     }
 

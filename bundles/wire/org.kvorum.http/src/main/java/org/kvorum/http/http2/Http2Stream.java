@@ -16,6 +16,7 @@ import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.call.Gzip;
 import org.kvorum.http.call.InboundMessage;
+import org.kvorum.http.call.OutputPool;
 import org.kvorum.http.call.WebExchange;
 
 /**
@@ -88,11 +89,8 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** Whether the stream is in a queue of the connection: ready, waiting or stalled. */
     boolean queued;
 
-    /** How often {@link PostponedCalls} has dropped the response. */
-    byte repetitions;
-
-    /** What {@link PostponedCalls} counts for the response. */
-    int repeatableBytes;
+    /** Whether its output waits for its own window. */
+    private boolean blocked;
 
     /** When the client stops waiting, 0 for never. */
     long deadlineNanos;
@@ -104,6 +102,9 @@ final class Http2Stream implements CallTransport, WebExchange {
     private volatile int unsent;
 
     private volatile int readyBytes = READY_BYTES;
+
+    /** Whether a producer waits for {@link CallEvents#onReady}. */
+    private volatile boolean awaited;
 
     Http2Stream(Http2Connection connection, int id, RequestHead head, boolean isCall, int messageBytesMax) {
         this.connection = connection;
@@ -160,7 +161,18 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     @Override
     public boolean isReady() {
-        return unsent < readyBytes;
+        if (isBelowLimit()) {
+            return true;
+        }
+        awaited = true;
+        // The event loop may have written meanwhile, without seeing the flag.
+        return isBelowLimit();
+    }
+
+    private boolean isBelowLimit() {
+        int bytes = unsent;
+        return bytes < readyBytes
+                && (bytes < OutputPool.SMALL_BYTES || bytes < memory().output().share());
     }
 
     @Override
@@ -177,21 +189,6 @@ final class Http2Stream implements CallTransport, WebExchange {
     public void respond(Bytes message) {
         boolean gzip = head.gzip() && head.acceptsGzip() && message.length() <= COMPRESSED_BYTES_MAX;
         submit(OutboundItem.respond(this, gzip ? Gzip.compress(message) : message, gzip));
-        responded();
-    }
-
-    @Override
-    public void respondOrRepeat(int length, Runnable respond, Runnable repeat) {
-        if (!memory().shouldPostpone(length)) {
-            respond.run();
-        } else if (connection.writer.canWriteNow()) {
-            connection.postponed.respondOrRepeat(this, length, respond, repeat);
-        } else if (connection.executeWithoutFlush(
-                () -> connection.postponed.respondOrRepeat(this, length, respond, repeat))) {
-            memory().queue(length);
-        } else {
-            respond.run();
-        }
     }
 
     @Override
@@ -232,23 +229,6 @@ final class Http2Stream implements CallTransport, WebExchange {
     @Override
     public void end() {
         end(StatusCode.OK, "");
-        responded();
-    }
-
-    /**
-     * Counts a whole response that is longer than what its call is charged. The event loop may respond to thousands of
-     * short requests before it writes, so it does not let a long queue grow.
-     */
-    private void responded() {
-        int bytes = unsent;
-        if (bytes <= ConnectionMemory.CALL_BYTES) {
-            return;
-        }
-        if (memory().isQueueLong() && connection.writer.canWriteNow()) {
-            connection.writer.takeSubmittedNow();
-        } else {
-            memory().queue(bytes);
-        }
     }
 
     @Override
@@ -265,6 +245,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     private void submit(OutboundItem output) {
         if (output.remaining() > 0) {
             UNSENT.addAndGet(this, output.remaining() + ConnectionMemory.MESSAGE_BYTES);
+            memory().output().add(output.keptBytes());
         }
         connection.writer.submit(output);
     }
@@ -358,11 +339,6 @@ final class Http2Stream implements CallTransport, WebExchange {
         var _ = use(receivedBytes());
     }
 
-    /** Returns whether the call is complete or canceled. */
-    boolean isOver() {
-        return over;
-    }
-
     boolean isClientDone() {
         return clientDone;
     }
@@ -414,6 +390,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** Adds an output. Returns {@code false} if the call has ended already. */
     boolean add(OutboundItem output) {
         if (over || ending) {
+            memory().output().add(output.remaining() > 0 ? -output.keptBytes() : 0);
             output.release();
             return false;
         }
@@ -431,7 +408,15 @@ final class Http2Stream implements CallTransport, WebExchange {
     private void count(int pendingChange, long keptChange) {
         pending += pendingChange;
         keptBytes += keptChange;
-        connection.writer.count(pendingChange, keptChange);
+        connection.writer.count(Math.max(0, -keptChange), blocked ? keptChange : 0);
+    }
+
+    /** Records whether the output waits for the window of this stream. */
+    void blocked(boolean now) {
+        if (blocked != now) {
+            blocked = now;
+            connection.writer.count(0, now ? keptBytes : -keptBytes);
+        }
     }
 
     /** Returns the output to continue with, {@code null} if there is none. */
@@ -478,7 +463,8 @@ final class Http2Stream implements CallTransport, WebExchange {
         count(-length, -dropped);
         credit -= length;
         int before = UNSENT.getAndAdd(this, -sent);
-        if (before >= readyBytes && before - sent < readyBytes && events != null) {
+        if ((awaited || before >= readyBytes) && isBelowLimit() && events != null) {
+            awaited = false;
             events.onReady();
         }
     }

@@ -330,8 +330,9 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
             if (raw != null) {
                 encoder = raw;
                 chunkBytes = bytes;
-                inOrder(() -> {
-                    var _ = raw.write(ascii(Long.toHexString(bytes) + "\r\n"));
+                var head = ascii(Long.toHexString(bytes) + "\r\n");
+                inOrder(head, () -> {
+                    var _ = raw.write(head);
                 });
             }
         }
@@ -341,16 +342,22 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
         }
 
         /** A write on the event loop would overtake those of other threads, and could land inside a chunk. */
-        private void inOrder(Runnable write) {
-            if (encoder != null && ctx.executor().inEventLoop()) {
+        private void inOrder(Object part, Runnable write) {
+            var content = part instanceof HttpContent http ? http.content() : part;
+            int bytes = content instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+            boolean inLoop = ctx.executor().inEventLoop();
+            if (encoder != null && inLoop) {
                 ctx.executor().execute(write);
             } else {
                 write.run();
             }
+            if (bytes > 0 && (encoder != null || !inLoop)) {
+                memory.output().handOver(bytes + ConnectionMemory.MESSAGE_BYTES);
+            }
         }
 
         private void send(ChannelHandlerContext from, Object part) {
-            inOrder(() -> from.writeAndFlush(part).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE));
+            inOrder(part, () -> from.writeAndFlush(part).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE));
         }
 
         @Override
@@ -373,7 +380,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
         @Override
         public void end(HttpObject part, boolean keepAlive) {
             answering = true;
-            inOrder(() -> finish(ctx, part, keepAlive));
+            inOrder(part, () -> finish(ctx, part, keepAlive));
         }
 
         @Override

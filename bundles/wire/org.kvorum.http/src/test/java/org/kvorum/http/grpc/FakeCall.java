@@ -7,16 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
-import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
-import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallTransport;
-import org.kvorum.http.call.ServerErrors;
 
 /** The transport's side of a call. Records the requests to it, and has configurable answers. */
 final class FakeCall implements CallTransport {
@@ -26,31 +23,13 @@ final class FakeCall implements CallTransport {
     boolean inProcess;
     private String method = "";
 
-    /** The tasks that repeat a call. Every response that may be dropped is. */
-    final List<Runnable> repetitions = new ArrayList<>();
-
     /** Starts a call of the method. */
     CallEvents begin(String service, RpcMethod called) {
         var mounts = new Mounts(Metrics.none(), "");
         mounts.mount(new One(service, called));
         method = service + "/" + called.name();
-        return new GrpcMethods(
-                        mounts,
-                        new Interceptor() {},
-                        new LargeMessageSender(1 << 20, new ServerErrors("")),
-                        System::nanoTime)
+        return new GrpcMethods(mounts, new Interceptor() {}, new LargeMessageSender(1 << 20), System::nanoTime)
                 .open(this);
-    }
-
-    /** Returns the context of a call that is never canceled. */
-    RpcContext context() {
-        return (RpcContext)
-                begin("x.Test", new RpcMethod.Unary("Idle", MethodAccess.EVERYBODY, (context, request, reply) -> {}));
-    }
-
-    @Override
-    public void respondOrRepeat(int length, Runnable respond, Runnable repeat) {
-        repetitions.add(repeat);
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
@@ -63,40 +62,6 @@ final class UnaryCallTest {
         }
 
         assertThat(kinds).containsExactly(Caller.Kind.UNKNOWN, Caller.Kind.PROCESS);
-    }
-
-    @Test
-    void aPostponedCallHoldsNoLimitAndIdentifiesItsClientAgain() {
-        var events = new ArrayList<Object>();
-        var receipt = new ClientCall.Receipt() {
-            @Override
-            public String owner() {
-                return "";
-            }
-
-            @Override
-            public void responded(long bytes) {}
-
-            @Override
-            public void release() {
-                events.add("release");
-            }
-        };
-        var read =
-                call.begin("x.Test", new RpcMethod.Unary("Read", MethodAccess.EVERYBODY, (context, request, reply) -> {
-                    ((CallContext) context).counted().receipt(receipt);
-                    events.add(context.caller().kind());
-                    reply.sendOrRepeat(
-                            Bytes.EMPTY, () -> events.add(context.caller().kind()));
-                }));
-        call.inProcess = true;
-        read.onMessage(InboundMessage.of(Bytes.EMPTY));
-        read.onHalfClose();
-
-        call.inProcess = false;
-        call.repetitions.forEach(Runnable::run);
-
-        assertThat(events).containsExactly(Caller.Kind.PROCESS, "release", Caller.Kind.UNKNOWN);
     }
 
     @Test

@@ -324,8 +324,8 @@ final class Http2ConnectionTest {
     @ParameterizedTest
     @ValueSource(ints = {10, 2_000, 300_000})
     void chargesAMessageWhatItKeepsUntilItIsDropped(int bytes) throws Exception {
-        var pool = new MemoryBudget.Pool(1L << 30);
-        var slow = client(Client.LIMITS, new ConnectionMemory(pool, new ServerErrors(""), () -> 0));
+        var memory = new ConnectionMemory(new MemoryBudget.Pool(1L << 30), new ServerErrors(""), () -> 0);
+        var slow = client(Client.LIMITS, memory);
         slow.number(Frames.WINDOW_UPDATE, 0, 1 << 30);
         slow.setting(Frames.SETTING_WINDOW_BYTES, bytes + 4);
         slow.open(1, NONE);
@@ -336,17 +336,17 @@ final class Http2ConnectionTest {
         }
         slow.channel.runPendingTasks();
         long kept = count * (bytes + (long) ConnectionMemory.MESSAGE_BYTES);
-        assertThat(pool.used()).isBetween(kept, kept + 16_000);
+        assertThat(memory.responseBytes()).isEqualTo(kept);
         assertThat(call(0).exchange.isReady()).isEqualTo(count == 1);
 
         slow.number(Frames.WINDOW_UPDATE, 1, 1 << 20);
-        assertThat(pool.used()).isLessThan(16_000);
+        assertThat(memory.responseBytes()).isZero();
         assertThat(call(0).exchange.isReady()).isTrue();
     }
 
     /**
-     * A burst of messages waits for sockets that take little at once, as on a real network. Long messages of streams
-     * may fill two thirds of the pool. Short responses that cannot wait also have the channels' memory.
+     * A burst of messages waits for sockets that take little at once, as on a real network. Short ones reserve their
+     * memory, as reads do. Long ones do not, like those that a proxy relays.
      */
     @ParameterizedTest
     @CsvSource({"5000, 170", "30000, 170", "60000, 170", "100000, 66", "200000, 66", "400000, 66", "1000000, 66"})
@@ -367,27 +367,43 @@ final class Http2ConnectionTest {
                 calls.clear();
                 slow.open(1, NONE);
                 int messages = 1 + (100_000 + random.nextInt(150_000)) / bytes;
+                var exchange = call(0).exchange;
+                var output = memory.account(slow.channel).output();
                 for (int i = 0; i < messages; i++) {
-                    call(0).exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[bytes]));
+                    var _ = output.reserve(bytes < 100_000 ? bytes : 0, false).thenAccept(release -> {
+                        exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[bytes]));
+                        release.run();
+                    });
                 }
                 slow.channel.runPendingTasks();
                 expectedBytes.put(slow, messages * (5 + bytes));
                 total += messages * (5L + bytes);
+                assertThat(memory.responseBytes()).isLessThan(pool.bytesMax() / 3 * 4);
             }
             assertThat(pool.used()).isLessThan(pool.bytesMax());
-            expectedBytes.forEach((slow, expected) -> {
+            var readers = new ArrayList<Client>();
+            for (var slow : expectedBytes.keySet()) {
                 slow.channel.runPendingTasks();
                 assertThat(slow.channel.isOpen()).isTrue();
                 if (random.nextInt(4) > 0) {
+                    readers.add(slow);
+                } else {
+                    slow.channel.finishAndReleaseAll();
+                }
+            }
+            while (memory.responseBytes() > 0) {
+                for (var slow : readers) {
                     slow.socketBytes = Long.MAX_VALUE;
                     slow.channel.flush();
                     slow.pass(Duration.ofMillis(100));
                     slow.frames();
-                    assertThat(slow.dataBytes).isEqualTo(expected);
                 }
+            }
+            for (var slow : readers) {
+                assertThat(slow.dataBytes).isEqualTo(expectedBytes.get(slow));
                 slow.channel.finishAndReleaseAll();
-            });
-            assertThat(pool.used()).isZero();
+            }
+            assertThat(pool.used() + memory.responseBytes()).isZero();
         }
     }
 

@@ -58,15 +58,21 @@ final class Grpc implements Responses {
     private String error = "";
 
     Grpc(int port) throws IOException {
+        this(port, WINDOW);
+    }
+
+    /** Creates a connection whose streams begin with this window; see {@link #allow}. */
+    Grpc(int port, int window) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 17));
-        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 1 << 17));
+        int bufferBytes = Math.clamp(window, 1 << 10, 1 << 17);
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), bufferBytes));
+        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), bufferBytes));
         out.write(Frames.PREFACE);
         header(6, Frames.SETTINGS, 0, 0);
         out.writeShort(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE);
-        out.writeInt(WINDOW);
+        out.writeInt(window);
         acknowledge(0, WINDOW);
     }
 
@@ -137,6 +143,12 @@ final class Grpc implements Responses {
         }
         acknowledge(0, 1);
         acknowledge(stream, 1);
+        out.flush();
+    }
+
+    /** Lets the member send more bytes of the current call. */
+    void allow(int bytes) throws IOException {
+        acknowledge(stream, bytes);
         out.flush();
     }
 

@@ -28,7 +28,13 @@ import org.objectweb.asm.Type;
 /** A Java agent that runs a full collection for each TCP client, and sends it a {@link Sample}. */
 public final class HeapAgent implements ClassFileTransformer {
     private static final String MEMORY = "org/kvorum/http/call/ConnectionMemory";
-    private static final List<AtomicLong> QUEUED = new CopyOnWriteArrayList<>();
+    private static final String OUTPUT = "org/kvorum/http/call/OutputPool";
+    private static final String CHANNEL = "org/kvorum/http/call/ChannelBacklog";
+    private static final List<AtomicLong> RESPONSES = new CopyOnWriteArrayList<>();
+
+    /** The part of the responses that is outside the heap, and so must not excuse any of that. */
+    private static final AtomicLong DIRECT = new AtomicLong();
+
     private static final AtomicLong PEAK = new AtomicLong();
     private static volatile MemoryBudget.Pool connections = new MemoryBudget.Pool(0);
 
@@ -55,20 +61,29 @@ public final class HeapAgent implements ClassFileTransformer {
         thread.start();
     }
 
-    /** Called with the counters of each new {@code ConnectionMemory}. */
-    public static void created(MemoryBudget.Pool pool, AtomicLong queued) {
+    /** Called with the pool of each new {@code ConnectionMemory}. */
+    public static void created(MemoryBudget.Pool pool) {
         // The connections of the peer port have an empty pool.
         if (pool.bytesMax() > 0) {
             connections = pool;
-            QUEUED.add(queued);
         }
+    }
+
+    /** Called with the counters of each new {@code OutputPool}. */
+    public static void created(AtomicLong counter) {
+        RESPONSES.add(counter);
+    }
+
+    /** Called before a channel counts a buffer, or drops it. */
+    public static void direct(long change) {
+        DIRECT.addAndGet(change);
     }
 
     /** Called after each increase of a counter. */
     public static void increased() {
-        long bytes = connections.used();
-        for (var queued : QUEUED) {
-            bytes += queued.get();
+        long bytes = connections.used() - DIRECT.get();
+        for (var counter : RESPONSES) {
+            bytes += counter.get();
         }
         PEAK.accumulateAndGet(bytes, Math::max);
     }
@@ -104,7 +119,7 @@ public final class HeapAgent implements ClassFileTransformer {
     @Override
     public byte @Nullable [] transform(
             ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] code) {
-        if (name == null || !name.startsWith(MEMORY)) {
+        if (name == null || !(name.startsWith(MEMORY) || name.startsWith(OUTPUT) || name.equals(CHANNEL))) {
             return null;
         }
         var writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
@@ -112,39 +127,54 @@ public final class HeapAgent implements ClassFileTransformer {
             @Override
             public MethodVisitor visitMethod(int access, String method, String type, String generic, String[] thrown) {
                 var next = super.visitMethod(access, method, type, generic, thrown);
-                boolean creates = name.equals(MEMORY) && method.equals("<init>");
-                return creates || method.equals("take") || method.equals("queue") ? new Hook(next, creates) : next;
+                return new Hook(next, name + "." + method);
             }
         };
         new ClassReader(code).accept(hooks, 0);
         return writer.toByteArray();
     }
 
-    /** Calls the agent before a method returns. */
+    /** Calls the agent in the methods that create or change a counter. */
     private static final class Hook extends MethodVisitor {
         private static final String AGENT = Type.getInternalName(HeapAgent.class);
         private static final String POOL = "Lorg/kvorum/api/env/MemoryBudget$Pool;";
         private static final String COUNTER = Type.getDescriptor(AtomicLong.class);
 
-        private final boolean creates;
+        private final String method;
 
-        Hook(MethodVisitor next, boolean creates) {
+        Hook(MethodVisitor next, String method) {
             super(Opcodes.ASM9, next);
-            this.creates = creates;
+            this.method = method;
+        }
+
+        @Override
+        public void visitCode() {
+            super.visitCode();
+            if (method.equals(CHANNEL + ".count")) {
+                visitVarInsn(Opcodes.LLOAD, 1);
+                visitMethodInsn(Opcodes.INVOKESTATIC, AGENT, "direct", "(J)V", false);
+            }
         }
 
         @Override
         public void visitInsn(int opcode) {
-            if (opcode == Opcodes.RETURN && creates) {
-                visitVarInsn(Opcodes.ALOAD, 0);
-                visitFieldInsn(Opcodes.GETFIELD, MEMORY, "all", POOL);
-                visitVarInsn(Opcodes.ALOAD, 0);
-                visitFieldInsn(Opcodes.GETFIELD, MEMORY, "queuedBytes", COUNTER);
-                visitMethodInsn(Opcodes.INVOKESTATIC, AGENT, "created", "(" + POOL + COUNTER + ")V", false);
-            } else if (opcode == Opcodes.RETURN || opcode == Opcodes.IRETURN) {
-                visitMethodInsn(Opcodes.INVOKESTATIC, AGENT, "increased", "()V", false);
+            if (opcode == Opcodes.RETURN || opcode == Opcodes.IRETURN) {
+                switch (method) {
+                    case MEMORY + ".<init>" -> pass(MEMORY, "all", POOL);
+                    case OUTPUT + ".<init>" ->
+                        List.of("prompt", "slow", "untrusted").forEach(field -> pass(OUTPUT, field, COUNTER));
+                    case MEMORY + ".take", OUTPUT + "$Account.count" ->
+                        visitMethodInsn(Opcodes.INVOKESTATIC, AGENT, "increased", "()V", false);
+                    default -> {}
+                }
             }
             super.visitInsn(opcode);
+        }
+
+        private void pass(String owner, String field, String type) {
+            visitVarInsn(Opcodes.ALOAD, 0);
+            visitFieldInsn(Opcodes.GETFIELD, owner, field, type);
+            visitMethodInsn(Opcodes.INVOKESTATIC, AGENT, "created", "(" + type + ")V", false);
         }
     }
 }

@@ -13,6 +13,9 @@ public interface ResponseStream {
     /**
      * Like {@link #isReady()}, for a message of this length. A small one may be accepted while others must wait for
      * memory. A wrapper must pass this on.
+     *
+     * @param bytes {@link Long#MAX_VALUE} asks whether any length is accepted now. That does not wait for memory, so
+     *     after {@code false}, ask again with the real length
      */
     default boolean isReady(long bytes) {
         return isReady();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.runtime;
+package org.kvorum.concurrent;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -7,12 +7,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.frames.Frames;
@@ -20,9 +21,11 @@ import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.call.InboundMessage;
+import org.kvorum.http.call.OutputPool;
 import org.kvorum.http.call.ServerErrors;
 
-final class PostponedCallsTest {
+/** Reads that reserve their memory, on whole connections. */
+final class WaitingReadsTest {
     private static final int WINDOW_BYTES = 1 << 30;
 
     private final MemoryBudget.Pool pool = new MemoryBudget.Pool(4 << 20);
@@ -50,8 +53,8 @@ final class PostponedCallsTest {
                 var read = open(client, stream, random.nextInt(20) == 0 ? Map.of("grpc-timeout", "150m") : Map.of());
                 read.length = random.nextInt(64 * 1024);
                 read.linearizable = random.nextBoolean();
-                read.failsWhenRepeated = random.nextInt(10) == 0;
                 read.execute();
+                assertThat(memory.responseBytes()).isLessThan(pool.bytesMax());
                 if (random.nextInt(20) == 0) {
                     client.number(Frames.RST_STREAM, 1 + 2 * random.nextInt(stream / 2 + 1), 8);
                 }
@@ -68,15 +71,14 @@ final class PostponedCallsTest {
 
         assertThat(clients).allMatch(client -> client.channel.isOpen());
         assertThat(reads).hasSize(900).allMatch(read -> read.outcomes == 1 && (read.complete || read.canceled));
-        assertThat(reads.stream().mapToInt(read -> read.executions).sum()).isBetween(1_200, 3 * 900);
+        assertThat(memory.responseBytes()).isZero();
         clients.forEach(client -> client.channel.finishAndReleaseAll());
         assertThat(pool.used()).isZero();
     }
 
     @Test
     void aReadWaitsNeitherForOtherClientsNorForAStream() throws Exception {
-        var unread = memory.account();
-        assertThat(unread.useForResponses(pool.bytesMax() / 2, false)).isTrue();
+        fillWithSlowClients();
         var client = client(true);
         client.setting(Frames.SETTING_WINDOW_BYTES, 65_535);
         client.socketBytes = Long.MAX_VALUE;
@@ -87,15 +89,15 @@ final class PostponedCallsTest {
             var read = open(client, stream, Map.of());
             read.length = 60_000;
             read.execute();
+            client.channel.runPendingTasks();
             assertThat(read.complete).isTrue();
-            assertThat(read.executions).isOne();
         }
         client.channel.finishAndReleaseAll();
     }
 
     @Test
     void aReadDoesNotWaitForTheWindowOfAnotherStream() throws Exception {
-        assertThat(memory.account().useForResponses(pool.bytesMax() / 2, false)).isTrue();
+        fillWithSlowClients();
         var client = client(false);
         client.setting(Frames.SETTING_WINDOW_BYTES, 10_000);
         var first = open(client, 1, Map.of());
@@ -105,6 +107,7 @@ final class PostponedCallsTest {
 
         second.execute();
         first.execute();
+        client.channel.runPendingTasks();
 
         assertThat(first.complete).isTrue();
         client.channel.finishAndReleaseAll();
@@ -112,7 +115,6 @@ final class PostponedCallsTest {
 
     @Test
     void shortResponsesOverlap() throws Exception {
-        assertThat(memory.account().useForResponses(pool.bytesMax() / 2, false)).isTrue();
         var client = client(true);
 
         for (int stream = 1; stream < 60; stream += 2) {
@@ -121,34 +123,31 @@ final class PostponedCallsTest {
             read.execute();
         }
 
-        assertThat(reads).filteredOn(read -> read.outcomes == 1).hasSize(64 * 1024 / 3_000);
+        assertThat(reads).filteredOn(read -> read.outcomes == 1).hasSize(30);
         client.channel.finishAndReleaseAll();
     }
 
-    /** While the read waits for the leader, a newer one always takes its turn. */
     @Test
-    void aReadIsRepeatedOnlyAFewTimes() throws Exception {
-        assertThat(memory.account().useForResponses(pool.bytesMax() / 2, false)).isTrue();
-        var client = client(true);
-        var old = open(client, 1, Map.of());
-        old.length = 50_000;
-        old.linearizable = true;
-        old.execute();
-
-        for (int stream = 3; stream < 40; stream += 2) {
-            client.socketBytes = 0;
-            var newer = open(client, stream, Map.of());
-            newer.length = 50_000;
-            newer.execute();
-            confirm();
-            client.socketBytes = Long.MAX_VALUE;
-            client.channel.flush();
+    void aStreamTakesLittleWhileMemoryIsShort() throws Exception {
+        fillWithSlowClients();
+        var client = client(false);
+        client.setting(Frames.SETTING_WINDOW_BYTES, 0);
+        var stream = open(client, 1, Map.of());
+        long before = memory.responseBytes();
+        while (stream.call.isReady()) {
+            stream.call.send(Bytes.EMPTY, Bytes.wrap(new byte[30]));
             client.channel.runPendingTasks();
         }
+        assertThat(memory.responseBytes() - before).isLessThan(2 * OutputPool.SMALL_BYTES);
 
-        assertThat(old.complete).isTrue();
-        assertThat(old.executions).isEqualTo(4);
+        client.number(Frames.WINDOW_UPDATE, 1, WINDOW_BYTES);
+
+        assertThat(stream.readySignals).isOne();
         client.channel.finishAndReleaseAll();
+    }
+
+    private void fillWithSlowClients() {
+        memory.account().output().add(pool.bytesMax() / 8 * 3);
     }
 
     private void confirm() {
@@ -203,8 +202,8 @@ final class PostponedCallsTest {
         final CallTransport call;
         int length;
         boolean linearizable;
-        boolean failsWhenRepeated;
-        int executions;
+        CompletableFuture<Runnable> reserved = new CompletableFuture<>();
+        int readySignals;
         int outcomes;
         boolean complete;
         boolean canceled;
@@ -214,12 +213,6 @@ final class PostponedCallsTest {
         }
 
         void execute() {
-            if (canceled || (failsWhenRepeated && executions > 0)) {
-                outcomes++;
-                call.end(StatusCode.UNAVAILABLE, "");
-                return;
-            }
-            executions++;
             if (linearizable) {
                 pending.add(this);
             } else {
@@ -228,11 +221,18 @@ final class PostponedCallsTest {
         }
 
         void respond() {
-            Runnable send = () -> {
+            if (canceled) {
                 outcomes++;
-                call.respond(Bytes.wrap(new byte[length]));
-            };
-            call.respondOrRepeat(length, send, this::execute);
+                return;
+            }
+            reserved = Objects.requireNonNull(call.memory()).output().reserve(length, false);
+            var _ = reserved.whenComplete((release, failure) -> {
+                outcomes++;
+                if (release != null) {
+                    call.respond(Bytes.wrap(new byte[length]));
+                    release.run();
+                }
+            });
         }
 
         @Override
@@ -242,11 +242,14 @@ final class PostponedCallsTest {
         public void onHalfClose() {}
 
         @Override
-        public void onReady() {}
+        public void onReady() {
+            readySignals++;
+        }
 
         @Override
         public void onCancel() {
             canceled = true;
+            reserved.cancel(false);
         }
 
         @Override
