@@ -200,7 +200,11 @@ final class UnsentMessagesTest {
         }
         var closed = fixture.heap();
         samples.add(new Sample(closed.liveBytes(), closed.countedBytes() + CLOSED_BYTES * work.clients()));
-        fixture.await("the end of the calls", () -> fixture.heap().countedBytes() < 100_000);
+        fixture.await("the end of the calls", () -> {
+            // Each sample is a full collection. On a busy machine, frequent ones leave the member no time to work.
+            MemberProcess.pause(Duration.ofSeconds(1));
+            return fixture.heap().countedBytes() < 100_000;
+        });
         // The writes have changed the Raft log and the caches, so the idle heap is measured afterwards.
         long idle = fixture.heap().liveBytes();
         fixture.await("the earlier heap", () -> fixture.heap().liveBytes() - before.liveBytes() < 3 * SLACK_BYTES);
