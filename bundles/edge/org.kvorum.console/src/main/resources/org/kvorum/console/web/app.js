@@ -27,7 +27,7 @@ const SESSION_MILLIS = 3000;
 /** A member that takes longer to name the user counts as gone. */
 const TIMEOUT_MILLIS = 8000;
 const PREFETCH_MILLIS = 3000;
-const REVISION = /^[1-9]\d{0,14}$/;
+const REVISION = /^[1-9]\d{0,15}$/;
 const THEME = 'kvorum-theme';
 
 class Console extends Part {
