@@ -395,7 +395,9 @@ final class MvccStore implements KvStore {
 
     @Override
     public long keys() {
-        return published.root().live;
+        // The record that marks a bumped revision has the empty key, which no client can write or read.
+        var root = published.root();
+        return root.live - (root.findLive(Bytes.EMPTY) == null ? 0 : 1);
     }
 
     @Override
@@ -422,7 +424,7 @@ final class MvccStore implements KvStore {
     @Override
     public long batchBytes(int bytesPerWrite) {
         // An engine holds up to three copies of a key.
-        return bytesPerWrite == 0 ? 0 : keys() * bytesPerWrite + 3 * longKeyBytes;
+        return bytesPerWrite == 0 ? 0 : (long) published.root().live * bytesPerWrite + 3 * longKeyBytes;
     }
 
     @Override

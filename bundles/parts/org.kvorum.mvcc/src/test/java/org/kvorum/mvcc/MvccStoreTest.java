@@ -281,6 +281,17 @@ final class MvccStoreTest {
     }
 
     @Test
+    void theMarkOfABumpedRevisionIsNoKey() {
+        bench.put("k", "v");
+        new MvccStoreFactory().bumpRevision(bench.backend, 1000);
+
+        var bumped = bench.reopened().store;
+
+        assertThat(bumped.revision()).isEqualTo(1002);
+        assertThat(bumped.keys()).isEqualTo(1);
+    }
+
+    @Test
     void tinyResultsOfATransactionHoldNothingInTheStore() {
         bench.put("k", "v");
         List<RequestOp> ops = Collections.nCopies(20_000, Bench.op(Bench.rangeOf("k", "")));
