@@ -56,8 +56,9 @@ final class Reservations implements ClientCall.ResponseMemory {
                     second.run();
                 }));
         var receipt = call.receipt();
-        if (!both.isDone() && receipt != null) {
-            // A call that waits for its client must not hold a limit that other clients share.
+        if (!both.isDone() && resultBytes == 0 && receipt != null) {
+            // A short response that waits for its client must not hold a limit that other clients share. A long one
+            // counts until it is sent, or the limit for large reads would end whenever memory is short.
             receipt.release();
         }
         return both;

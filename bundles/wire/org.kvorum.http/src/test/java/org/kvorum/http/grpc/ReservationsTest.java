@@ -33,7 +33,7 @@ final class ReservationsTest {
     }
 
     @Test
-    void aCallThatWaitsHoldsNoLimit() {
+    void onlyALargeReadHoldsItsLimitWhileItWaits() {
         call.receipt(new ClientCall.Receipt() {
             @Override
             public String owner() {
@@ -50,6 +50,7 @@ final class ReservationsTest {
         });
 
         reservations.reserve(100, 0).join().run();
+        assertThat(reservations.reserve(60_000, 100_000)).isNotDone();
         assertThat(events).isEmpty();
 
         assertThat(reservations.reserve(60_000, 0)).isNotDone();
