@@ -222,6 +222,11 @@ public final class OutputPool {
             return held;
         }
 
+        /** Returns the size of the whole pool. */
+        public long poolBytes() {
+            return bytesMax;
+        }
+
         /** Returns how much the connection, or one of its streams, may hold before it waits for its own client. */
         public long share() {
             long free = bytesMax - used();

@@ -43,8 +43,10 @@ final class Reservations implements ClientCall.ResponseMemory {
             // The stream reads the message for which it has waited.
             return CompletableFuture.completedFuture(() -> {});
         }
-        // Always in this order: no output waits for the memory of results.
-        var result = reserve(memory.results(), resultBytes);
+        // Always in this order: no output waits for the memory of results. An estimate may be far too high, and must
+        // not exceed the ceiling, at which results are refused.
+        var result =
+                reserve(memory.results(), Math.min(resultBytes, memory.results().poolBytes()));
         var both = result.thenCompose(first -> reserveOutput(bytes)
                 .whenComplete((second, failure) -> {
                     if (failure != null) {

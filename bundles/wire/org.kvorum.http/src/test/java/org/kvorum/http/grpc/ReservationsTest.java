@@ -72,6 +72,16 @@ final class ReservationsTest {
     }
 
     @Test
+    void anEstimateThatIsTooHighRefusesNoResult() {
+        otherClientReads.run();
+        var _ = memory.account().results().take(FULL / 2);
+
+        assertThat(reservations.reserve(60_000, 100L * FULL)).isCompleted();
+
+        assertThat(memory.account(connection).results().isOverrun()).isFalse();
+    }
+
+    @Test
     void aStreamKeepsItsTurnUntilItSendsTheMessage() {
         awaitTurn();
         var _ = memory.account().output().take(FULL);
