@@ -98,7 +98,8 @@ public final class OutputPool {
     /**
      * Returns a new account.
      *
-     * @param hasShare whether its reservations wait while it holds more than its share
+     * @param hasShare whether its reservations wait while it holds more than its share. Otherwise they wait, except for
+     *     small ones, while it holds half of the pool
      */
     Account open(ReadProgress client, boolean trusted, boolean hasShare) {
         var account = new Account(client, trusted ? prompt : untrusted, hasShare);
@@ -239,7 +240,7 @@ public final class OutputPool {
         /** A stream that its own window blocks must not delay the others. */
         private boolean isWithinShare() {
             long bytes = held - blockedBytes;
-            return !hasShare || bytes < SMALL_BYTES || bytes < share();
+            return bytes < SMALL_BYTES || bytes < (hasShare ? share() : bytesMax / 2);
         }
 
         /** Returns whether a message of any length could be built now, so that nobody needs to know its length. */
@@ -250,7 +251,7 @@ public final class OutputPool {
         /** Returns whether {@link #reserve} would not wait. Enough for a message that this thread sends right away. */
         public boolean hasRoom(long bytes, boolean event) {
             if (bytes <= SMALL_BYTES) {
-                return isWithinShare();
+                return !hasShare || isWithinShare();
             }
             var wanted = turnsFor(bytes, event);
             return !waits && isWithinShare() && wanted.empty && isOpen(wanted);

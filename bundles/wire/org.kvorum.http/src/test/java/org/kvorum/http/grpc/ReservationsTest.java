@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.ClientCall;
@@ -79,6 +80,28 @@ final class ReservationsTest {
         assertThat(reservations.reserve(60_000, 100L * FULL)).isCompleted();
 
         assertThat(memory.account(connection).results().isOverrun()).isFalse();
+    }
+
+    @Test
+    void oneConnectionLeavesMemoryForTheResultsOfOthers() {
+        otherClientReads.run();
+        var unread = memory.account(connection).output().take(FULL / 4);
+        var burst = Stream.generate(() -> reservations.reserve(60_000, FULL / 5))
+                .limit(20)
+                .toList();
+
+        assertThat(memory.account().results().reserve(FULL / 5, false)).isCompleted();
+
+        unread.run();
+        connection.runPendingTasks();
+        assertThat(memory.account(connection).results().reserve(0, false))
+                .as("a short response")
+                .isCompleted();
+        for (var reserved : burst) {
+            connection.runPendingTasks();
+            assertThat(reserved).isCompleted();
+            reserved.join().run();
+        }
     }
 
     @Test
