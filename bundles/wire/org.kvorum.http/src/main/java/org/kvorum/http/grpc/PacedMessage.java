@@ -151,7 +151,8 @@ public final class PacedMessage {
     private void sendPiece(int bytes, Runnable release) {
         try {
             remaining -= call.isCancelled() ? 0 : writer.write(remaining, bytes);
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
+            // The process survives a lack of direct memory, and nothing else would release the message.
             end(RpcException.of(e));
             return;
         } finally {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.MethodAccess;
@@ -67,28 +69,7 @@ final class UnaryCallTest {
     @Test
     void endsTheCallAfterALongMessage() {
         var events = new ArrayList<String>();
-        var message = new LargeMessage() {
-            @Override
-            public long length() {
-                return 1;
-            }
-
-            @Override
-            public long partBytesMax() {
-                return 1;
-            }
-
-            @Override
-            public void read(ByteBuffer target) {
-                events.add("read");
-                target.put((byte) 1);
-            }
-
-            @Override
-            public void release() {
-                events.add("release");
-            }
-        };
+        var message = message(1, () -> events.add("read"), () -> events.add("release"));
         var contexts = new ArrayList<CallContext>();
         var read =
                 call.begin("x.Test", new RpcMethod.Unary("Read", MethodAccess.EVERYBODY, (context, request, reply) -> {
@@ -101,6 +82,51 @@ final class UnaryCallTest {
 
         assertThat(events).containsExactly("read", "release");
         assertThat(contexts.get(0).counted().hasEnded()).isTrue();
+    }
+
+    /** The message keeps its revision from being compacted. */
+    @Test
+    @Timeout(60)
+    void releasesALongMessageIfDirectMemoryRunsOut() throws InterruptedException {
+        var released = new CountDownLatch(1);
+        Runnable allocate = () -> {
+            throw new OutOfMemoryError("Cannot reserve direct buffer memory");
+        };
+        var message = message(2 << 20, allocate, released::countDown);
+        var read = call.begin(
+                "x.Test",
+                new RpcMethod.Unary("Read", MethodAccess.EVERYBODY, (context, request, reply) -> reply.send(message)));
+
+        read.onMessage(InboundMessage.of(Bytes.EMPTY));
+        read.onHalfClose();
+
+        released.await();
+        assertThat(call.ends).extracting(RpcException::code).containsExactly(StatusCode.UNKNOWN);
+    }
+
+    private static LargeMessage message(long length, Runnable onRead, Runnable onRelease) {
+        return new LargeMessage() {
+            @Override
+            public long length() {
+                return length;
+            }
+
+            @Override
+            public long partBytesMax() {
+                return 1;
+            }
+
+            @Override
+            public void read(ByteBuffer target) {
+                onRead.run();
+                target.put((byte) 1);
+            }
+
+            @Override
+            public void release() {
+                onRelease.run();
+            }
+        };
     }
 
     private RpcMethod put() {
