@@ -37,9 +37,26 @@ final class EarlierRestores {
             throw CommandFailure.badArguments(doubt.get()
                     + ". The default bump could use revisions again. Restore all members, also those that are already"
                     + " restored, with one and the same amount: --bump-revision "
-                    + RevisionBump.byClock(revision, now));
+                    + byClock(revision, now));
         }
         return RevisionBump.MARGIN;
+    }
+
+    /** Returns the bump to the time, or beyond the recorded restores: a fixed bump may have gone ahead of the clock. */
+    long byClock(long revision, Instant now) {
+        long highest = revision;
+        try {
+            for (var line : Files.readAllLines(file)) {
+                highest = Math.max(highest, revisionIn(line));
+            }
+        } catch (IOException | NumberFormatException e) {
+            // Only the clock remains, as for a copy of the snapshot in another directory.
+        }
+        return highest - revision + RevisionBump.byClock(highest, now);
+    }
+
+    private static long revisionIn(String line) {
+        return Long.parseLong(line.split(" ", 2)[0]);
     }
 
     private Optional<String> doubt(long revision) {
@@ -57,9 +74,7 @@ final class EarlierRestores {
 
     private boolean isEarlier(String line, long revision) {
         var ofThisCluster = (revision + RevisionBump.MARGIN) + " " + token + " ";
-        return line.startsWith(ofThisCluster)
-                ? line.equals(ofThisCluster + name)
-                : revision < Long.parseLong(line.split(" ", 2)[0]);
+        return line.startsWith(ofThisCluster) ? line.equals(ofThisCluster + name) : revision < revisionIn(line);
     }
 
     /** Records that the member starts at a revision. */

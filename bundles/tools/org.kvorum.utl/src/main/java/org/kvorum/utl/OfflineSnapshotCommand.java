@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.offline.OfflineTools.RestoredCluster;
-import org.kvorum.api.offline.RevisionBump;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -146,8 +145,8 @@ final class OfflineSnapshotCommand {
                     .restore(
                             directory.database(),
                             member,
-                            revision -> given.orElseGet(() ->
-                                    alone ? RevisionBump.byClock(revision, now) : earlier.commonBump(revision, now)),
+                            revision -> given.orElseGet(
+                                    () -> alone ? earlier.byClock(revision, now) : earlier.commonBump(revision, now)),
                             !BumpFlags.areThoseOfEtcdutl(flags));
             directory.keep();
             logChanges(log, cluster);

@@ -131,6 +131,17 @@ class SnapshotTest {
         assertThat(restoreMember(snapshot, 1, "a1", "--bump-revision=5").code()).isZero();
     }
 
+    @Test
+    void oneMemberContinuesAboveARestoreThatIsAheadOfTheClock() {
+        long ahead = 8_000_000_000_000_000L;
+        assertThat(restoreMember(snapshot, 1, "a1", "--bump-revision=" + ahead).code())
+                .isZero();
+
+        succeeds("snapshot", "restore", snapshot, "--data-dir", data);
+
+        assertThat(revision(data)).isGreaterThan(revision(directory.resolve("a1")));
+    }
+
     private Outcome restoreMember(Path file, int number, String name, String... flags) {
         var words = new ArrayList<Object>(List.of("snapshot", "restore", file, "--data-dir", directory.resolve(name)));
         words.add("--name=m" + number);
