@@ -17,8 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.CompactionRequest;
+import org.kvorum.command.PutRequest;
 
 /** A member raises the space alarm for its data, and not for its history or its free pages. */
 @Tag("full")
@@ -55,7 +57,7 @@ final class QuotaTest {
     }
 
     @Test
-    void aMemberWithLessQuotaThanDataRaisesTheAlarmForTheWritesOfOthers() throws Exception {
+    void aMemberWithLessQuotaThanDataRaisesTheAlarmOnlyAsAVoter() throws Exception {
         try (var cluster = cluster("bbolt").with("quota-backend-bytes", "0")) {
             var first = cluster.found("a").member("a");
             for (int i = 0; i < 100; i++) {
@@ -64,7 +66,18 @@ final class QuotaTest {
             get(first.cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
             var learner = cluster.with("quota-backend-bytes", "" + QUOTA).join("b");
 
-            await(() -> !first.maintenance().alarms(0).isEmpty());
+            for (int i = 0; i < 20; i++) {
+                put(first, "key", "v");
+                get(learner.linearizableRead());
+            }
+            assertThat(first.maintenance().alarms(0)).isEmpty();
+
+            LocalCluster.promote(first, learner.memberId());
+            await(() -> {
+                var _ = first.propose(
+                        new PutRequest(Bytes.utf8("key"), Bytes.EMPTY, 0, false, false, false), Caller.process());
+                return !first.maintenance().alarms(0).isEmpty();
+            });
             assertThat(first.maintenance().alarms(0))
                     .extracting(AlarmRequest::memberId)
                     .containsExactly(learner.memberId());

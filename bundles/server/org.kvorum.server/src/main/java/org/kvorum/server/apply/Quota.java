@@ -65,7 +65,7 @@ public record Quota(
         return heap.hasSpace()
                 ? "the database has reached --quota-backend-bytes=" + bytesMax.getAsLong()
                         + "; compact and defragment it, or raise the quota, then disarm the alarm"
-                : heap.shortage() + ", or delete and compact; then disarm the alarm";
+                : heap.shortage() + ", or delete keys and compact, or delete roles; then disarm the alarm";
     }
 
     /** Returns whether both limits leave space for this {@link #cost}. */

@@ -2,6 +2,7 @@
 package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ public final class Writes {
 
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean voter;
+
+    private final AtomicBoolean warnedAsLearner = new AtomicBoolean();
 
     public Writes(
             MemberRuntime runtime,
@@ -187,14 +190,21 @@ public final class Writes {
         if (runtime.lifecycle().isStopped()) {
             return ErrorCode.STOPPED;
         }
+        if (isLearner()) {
+            return ErrorCode.LEARNER_UNSUPPORTED;
+        }
+        return runtime.watchdog().isCorrupt() ? ErrorCode.MEMBER_CORRUPT : null;
+    }
+
+    private boolean isLearner() {
         if (!voter) {
             var self = state.membership().member(memberId);
             if (self.isPresent() && self.get().learner()) {
-                return ErrorCode.LEARNER_UNSUPPORTED;
+                return true;
             }
             voter = self.isPresent();
         }
-        return runtime.watchdog().isCorrupt() ? ErrorCode.MEMBER_CORRUPT : null;
+        return false;
     }
 
     /**
@@ -204,8 +214,15 @@ public final class Writes {
         overflow.applied(this::raiseSpaceAlarm);
     }
 
+    /** A learner's quota is no reason to stop the voters. Its engine may need more space for the same data. */
     private void raiseSpaceAlarm() {
-        if (reportShortage()) {
+        if (isLearner() && quota.heap().hasSpace()) {
+            if (!warnedAsLearner.getAndSet(true)) {
+                LOG.atWarn()
+                        .addKeyValue("reason", quota.shortage())
+                        .log("this learner exceeds its quota; raise it before the promotion, or writes will stop");
+            }
+        } else if (reportShortage()) {
             proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
         }
     }

@@ -16,7 +16,16 @@ public record HeapUse(MemoryBudget memory) {
 
     /** Returns whether the data exceeds its limit by less than an eighth of the reserve. */
     public boolean isNearLimit() {
-        return bytes() < limit() + memory.bytes(Share.RESERVE) / 8;
+        return bytes() < limit() + marginBytes();
+    }
+
+    /** Returns the size that the data has after growing by an eighth of the reserve. */
+    public long bytesAfterLittleGrowth() {
+        return bytes() + marginBytes();
+    }
+
+    private long marginBytes() {
+        return memory.bytes(Share.RESERVE) / 8;
     }
 
     /**
@@ -24,7 +33,7 @@ public record HeapUse(MemoryBudget memory) {
      * always may, because operators need them to repair a cluster whose keys fill the heap.
      */
     public boolean hasSpaceForMetadata(long metadataBytes) {
-        return metadataBytes < memory.bytes(Share.RESERVE) / 8 || hasSpace();
+        return metadataBytes < marginBytes() || hasSpace();
     }
 
     public long bytes() {

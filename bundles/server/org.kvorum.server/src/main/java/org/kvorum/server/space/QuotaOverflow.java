@@ -69,9 +69,7 @@ public final class QuotaOverflow {
      * the member cannot catch up, the next write calls this again.
      */
     public void applied(Runnable alarm) {
-        if (!quota.heap().isNearLimit()) {
-            alarm.run();
-        } else if (!isRunning()) {
+        if (!isRunning()) {
             var _ = freeSpace(0).thenRun(() -> {
                 if (!quota.fits(0)) {
                     alarm.run();
@@ -118,17 +116,22 @@ public final class QuotaOverflow {
                         end(begun, failure);
                     } else {
                         long inUse = state.backend().sizeInUseBytes();
-                        awaitCompactions(begun, inUse + inUse / GROWTH_DIVISOR);
+                        awaitCompactions(
+                                begun,
+                                inUse + inUse / GROWTH_DIVISOR,
+                                quota.heap().bytesAfterLittleGrowth());
                     }
                 }));
         return begun;
     }
 
-    private void awaitCompactions(CompletableFuture<Void> done, long inUseMax) {
+    private void awaitCompactions(CompletableFuture<Void> done, long inUseMax, long heapMax) {
         if (quota.fits(costMax())) {
             end(done, null);
-        } else if (state.store().isCompactingIndex() && state.backend().sizeInUseBytes() <= inUseMax) {
-            loop.schedule(POLL, () -> awaitCompactions(done, inUseMax));
+        } else if (state.store().isCompactingIndex()
+                && state.backend().sizeInUseBytes() <= inUseMax
+                && quota.heap().bytes() <= heapMax) {
+            loop.schedule(POLL, () -> awaitCompactions(done, inUseMax, heapMax));
         } else {
             // A failed defragmentation logs its reason, and the quota decides as without it.
             var _ = state.backend()
