@@ -397,7 +397,7 @@ final class MvccStore implements KvStore {
     public long keys() {
         // The record that marks a bumped revision has the empty key, which no client can write or read.
         var root = published.root();
-        return root.live - (root.findLive(Bytes.EMPTY) == null ? 0 : 1);
+        return root.live - (root.findLive(Bytes.EMPTY) == null ? 0L : 1L);
     }
 
     @Override
