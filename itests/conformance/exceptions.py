@@ -56,12 +56,22 @@ class Sorted:
         return [line for matched, run in runs for line in (sorted(run) if matched else run)]
 
 
+NO_PASSWORD = "auth: authentication failed, password was given for no password user"
+WRONG_PASSWORD = "etcdserver: authentication failed, invalid user ID or password"
+
 EXCEPTIONS = [
     Replaced("size", "engines store differently", r'("?[dD][bB]_?[sS]ize(_?[iI]n_?[uU]se)?"?\s?: ?)"?\d+"?', r"\1SIZE"),
     Replaced("size-in-words", "engines store differently", r"\b\d+(\.\d+)? [kMG]?B\b", "SIZE"),
     Replaced("size-not-in-use", "engines store differently", r"\b\d+%", "SHARE"),
     Replaced("table-width", "the replaced texts had a different width", r"(?<=[│├┌└┬┼┴┤]) +| +(?=│)|─+", ""),
     Replaced("alarm-text", "Go's protobuf prints one or two spaces, by chance", r" +(?=alarm:NOSPACE)", " "),
+    Replaced(
+        "no-password",
+        "etcd's error reveals that a user exists; Kvorum gives that of a wrong password",
+        r"(?<=Error: )rpc error: code = Unknown desc = " + NO_PASSWORD,
+        WRONG_PASSWORD,
+    ),
+    Replaced("no-password-warning", "the same", "Unknown desc = " + NO_PASSWORD, "InvalidArgument desc = " + WRONG_PASSWORD),
     Sorted("attached-keys", "a lease's keys are a set", words=r"(?<=attached keys\(\[)[^]]+"),
     Sorted("checks", "health checks are a set", lines=r"^\[[+-]\]"),
     Replaced("index-of-users", "etcd also sends reads of users and roles through its log", r"(?<=true, false, 2, )\d{2,}, \d{2,}(?=, , , false$)", "INDEX"),
