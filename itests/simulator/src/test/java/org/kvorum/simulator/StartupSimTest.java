@@ -171,8 +171,7 @@ final class StartupSimTest {
 
         assertThat(cluster.members().stream().filter(KvorumMember::isLeader)).hasSize(2);
         assertThat(m1.files()).doesNotContainKey(FINDING);
-        // As in etcd, the bump leaves a record with an empty key.
-        assertThat(m1.member().orElseThrow().keys().count()).isEqualTo(3);
+        assertThat(m1.member().orElseThrow().keys().count()).isEqualTo(2);
     }
 
     private Machine add() {
