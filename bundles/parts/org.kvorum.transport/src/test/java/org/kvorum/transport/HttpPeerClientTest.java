@@ -64,6 +64,14 @@ final class HttpPeerClientTest {
         assertThat(get(client.inspect(urls, TIMEOUT)).status()).contains(node.status());
     }
 
+    /** RFC 1123, section 2.3: an application tries the addresses of a host until one works. */
+    @Test
+    void aPeerIsReachedAtTheSecondAddressOfItsName() {
+        assertThat(get(client.members(List.of("http://second.test:" + node.port()), TIMEOUT))
+                        .clusterId())
+                .isEqualTo(Node.CLUSTER);
+    }
+
     @Test
     void probesOfEachSizeReturnTheReport() {
         var sender = MemberHealth.unmeasured(1, 2, 3);

@@ -86,10 +86,10 @@ public final class HttpRequests {
         if (channel != null) {
             exchange.start(channel);
         } else {
-            loop.connect(url, dialTimeout, new ClientPipeline()).addListener(done -> {
-                var connected = ((io.netty.channel.ChannelFuture) done).channel();
+            var connecting = loop.connect(url, dialTimeout, new ClientPipeline());
+            connecting.addListener(done -> {
                 if (done.isSuccess()) {
-                    exchange.start(connected);
+                    exchange.start(connecting.getNow());
                 } else {
                     exchange.fail(done.cause());
                 }

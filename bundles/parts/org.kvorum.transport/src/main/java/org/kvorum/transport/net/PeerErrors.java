@@ -6,12 +6,11 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
-import java.util.Locale;
 import javax.net.ssl.SSLException;
 import org.kvorum.api.transport.PeerUnavailableException;
+import org.kvorum.concurrent.Failover;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.text.ErrorText;
 import org.kvorum.text.MemberUrl;
@@ -36,7 +35,7 @@ public final class PeerErrors {
                 return dial + ": connect: no route to host";
             } else if (cause instanceof UnknownHostException) {
                 return "dial tcp: lookup " + url.host() + ": no such host";
-            } else if (isRefusal(cause)) {
+            } else if (Failover.isRefusal(cause)) {
                 return dial + ": connect: connection refused";
             }
         }
@@ -48,17 +47,12 @@ public final class PeerErrors {
         for (var cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ChannelException || cause instanceof SslHandshakeTimeoutException) {
                 break;
-            } else if (isRefusal(cause)) {
+            } else if (Failover.isRefusal(cause)) {
                 return PeerUnavailableException.Kind.REFUSED;
             } else if (cause instanceof IOException) {
                 return PeerUnavailableException.Kind.UNREACHABLE;
             }
         }
         return PeerUnavailableException.Kind.UNKNOWN;
-    }
-
-    private static boolean isRefusal(Throwable cause) {
-        return cause instanceof ConnectException
-                && String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("connection refused");
     }
 }

@@ -16,13 +16,23 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.concurrent.Failover;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.sockets.Sockets;
 import org.kvorum.text.MemberUrl;
 
@@ -120,25 +130,67 @@ public final class PeerLoop implements AutoCloseable {
                 .bind(new InetSocketAddress(url.host(), url.port()));
     }
 
-    /** Connects to a peer. */
-    public ChannelFuture connect(MemberUrl url, Duration timeout, ChannelHandler initializer) {
+    /**
+     * Connects to the first address of a peer that accepts. The listeners of the result run on the loop.
+     *
+     * @param timeout for each address
+     */
+    public Future<Channel> connect(MemberUrl url, Duration timeout, ChannelHandler initializer) {
         var bootstrap = new Bootstrap()
                 .group(loop)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
                 .option(ChannelOption.RECVBUF_ALLOCATOR, receiveBuffers())
                 .handler(url.secure() ? behind(() -> security.newClientHandler(url), initializer) : initializer);
+        Promise<Channel> result = loop.newPromise();
         if (url.unix()) {
-            return bootstrap.channelFactory(sockets.unixClient()).connect(sockets.unixAddress(url.host()));
+            bootstrap.channelFactory(sockets.unixClient());
+            connect(bootstrap, List.of(sockets.unixAddress(url.host())), result);
+            return result;
         }
         var local = security.localAddress();
-        return bootstrap
+        bootstrap
                 .channelFactory(sockets.client())
                 .localAddress(local == null ? null : new InetSocketAddress(local, 0))
-                .resolver(resolver)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .connect(InetSocketAddress.createUnresolved(url.host(), url.port()));
+                .option(ChannelOption.SO_KEEPALIVE, true);
+        // A loop that has ended rejects the result.
+        resolver.lookUp(url.host())
+                .whenCompleteAsync(
+                        (found, failure) -> {
+                            if (failure == null) {
+                                connect(bootstrap, targets(found, url.port(), local), result);
+                            } else {
+                                result.setFailure(failure);
+                            }
+                        },
+                        loop);
+        return result;
+    }
+
+    /** A socket with a local address reaches only its own address family. */
+    private static List<InetSocketAddress> targets(List<InetAddress> found, int port, @Nullable InetAddress local) {
+        var usable = found.stream()
+                .filter(address -> local == null || address instanceof Inet4Address == local instanceof Inet4Address)
+                .toList();
+        return (usable.isEmpty() ? found : usable)
+                .stream().map(address -> new InetSocketAddress(address, port)).toList();
+    }
+
+    private static void connect(Bootstrap bootstrap, List<? extends SocketAddress> addresses, Promise<Channel> result) {
+        Failover.first(addresses, address -> {
+                    var attempt = new CompletableFuture<Channel>();
+                    var connecting = bootstrap.connect(address);
+                    connecting.addListener(done -> Futures.complete(attempt, connecting.channel(), done.cause()));
+                    return attempt;
+                })
+                .whenComplete((channel, failure) -> {
+                    if (failure == null) {
+                        result.setSuccess(channel);
+                    } else {
+                        result.setFailure(Futures.unwrap(failure));
+                    }
+                });
     }
 
     /** Returns the failure of an attempt to connect that has taken too long. */

@@ -106,10 +106,13 @@ final class SnapshotRequest {
                                 new ResponseReader());
             }
         };
-        local.loop().connect(url, local.options().dialTimeout(), initializer).addListener(done -> {
-            var connected = ((ChannelFuture) done).channel();
+        var connecting = local.loop().connect(url, local.options().dialTimeout(), initializer);
+        connecting.addListener(done -> {
+            var connected = connecting.getNow();
             if (over) {
-                connected.close();
+                if (done.isSuccess()) {
+                    connected.close();
+                }
             } else if (done.isSuccess()) {
                 channel = connected;
                 writeHead(connected);

@@ -2,7 +2,6 @@
 package org.kvorum.transport.peer;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -108,10 +107,13 @@ final class StreamInlet {
                                 new Reader(url));
             }
         };
-        local.loop().connect(url, local.options().dialTimeout(), initializer).addListener(done -> {
-            var connected = ((ChannelFuture) done).channel();
+        var connecting = local.loop().connect(url, local.options().dialTimeout(), initializer);
+        connecting.addListener(done -> {
+            var connected = connecting.getNow();
             if (closed) {
-                connected.close();
+                if (done.isSuccess()) {
+                    connected.close();
+                }
             } else if (done.isSuccess()) {
                 channel = connected;
                 connected.closeFuture().addListener(ended -> lost(connected));

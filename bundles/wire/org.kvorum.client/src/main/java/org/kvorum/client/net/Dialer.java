@@ -2,7 +2,6 @@
 package org.kvorum.client.net;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,7 +22,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +33,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.Failover;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.frames.Frames;
 import org.kvorum.text.GoDuration;
@@ -237,16 +236,19 @@ public final class Dialer implements MemberConnector {
             CompletableFuture<?> wanted,
             Handshake<T> handshake)
             throws IOException {
-        IOException failure = null;
-        for (var address : addresses) {
+        // Each attempt has ended when it returns.
+        var result = Failover.first(addresses, address -> {
             try {
-                return dial(endpoint, address, protocols, timeout, wanted, handshake);
+                return CompletableFuture.completedFuture(
+                        dial(endpoint, address, protocols, timeout, wanted, handshake));
             } catch (IOException e) {
-                // An error from a server is more informative than a refused connection.
-                failure = failure == null || failure.getCause() instanceof ConnectException ? e : failure;
+                return CompletableFuture.failedFuture(e);
             }
+        });
+        if (result.isCompletedExceptionally() && result.exceptionNow() instanceof IOException failure) {
+            throw failure;
         }
-        throw Objects.requireNonNull(failure);
+        return result.join();
     }
 
     private static List<SocketAddress> addresses(Endpoint endpoint) throws IOException {
