@@ -106,6 +106,7 @@
     <!-- The build machines cannot download the parent POM of 1.2.0. -->
     <gogo.runtime.version>1.1.6</gogo.runtime.version>
     <gogo.command.version>1.1.2</gogo.command.version>
+    <gogo.shell.version>1.1.4</gogo.shell.version>
     <jline.version>4.7.1</jline.version>
 
     <junit.version>6.1.3</junit.version>
@@ -546,6 +547,11 @@
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.gogo.command</artifactId>
         <version>${gogo.command.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.felix</groupId>
+        <artifactId>org.apache.felix.gogo.shell</artifactId>
+        <version>${gogo.shell.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

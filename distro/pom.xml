@@ -210,6 +210,12 @@
       <artifactId>org.apache.felix.gogo.command</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- hidden from the resolver, because only the launcher installs it -->
+    <dependency>
+      <groupId>org.apache.felix</groupId>
+      <artifactId>org.apache.felix.gogo.shell</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
@@ -392,6 +398,7 @@
                 <copy file="${org.kvorum:org.kvorum.backup:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup-${project.version}.jar"/>
                 <copy file="${org.kvorum:org.kvorum.backup.s3:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup.s3-${project.version}.jar"/>
                 <copy file="${com.github.luben:zstd-jni:jar}" tofile="${kvorum.home}/backup/zstd-jni-${zstd.version}.jar"/>
+                <copy file="${org.apache.felix:org.apache.felix.gogo.shell:jar}" todir="${kvorum.home}/lib/gogo"/>
                 <!-- on ARM64, the launcher installs these instead of the fragments for x86-64 -->
                 <copy file="${io.netty:netty-transport-native-epoll:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
                 <copy file="${io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>

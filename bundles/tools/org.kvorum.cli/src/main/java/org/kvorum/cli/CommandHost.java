@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.kvorum.cli.reply.Reply;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -49,6 +50,9 @@ public interface CommandHost {
     default int columns() {
         return 0;
     }
+
+    /** Gets each reply that a command has printed. */
+    default void shown(Reply reply) {}
 
     /** Asks for a password at the terminal without echo; empty if there is no terminal. */
     default Optional<String> askPassword(String prompt) {

@@ -56,7 +56,7 @@ public final class Proxies {
                         InputStream.nullInputStream(),
                         new FileOutputStream(FileDescriptor.out),
                         new FileOutputStream(FileDescriptor.err)),
-                new MemberHost(ClassPathServices.load(Environment.class), prompt -> Optional.empty(), 0),
+                new MemberHost(ClassPathServices.load(Environment.class), prompt -> Optional.empty(), 0, reply -> {}),
                 new Stop());
         System.exit(Commands.of("kvorum", tree, List.of()).run(List.of(withCommandFirst(words)), execution));
     }

@@ -37,6 +37,10 @@ final class ErrorFormatter {
 
     /** Returns a text of the error stream. */
     static String ofPrinted(String text) {
+        if (text.startsWith("grep: ")) {
+            // for a file that it cannot read
+            return ERROR + text;
+        }
         return text.startsWith(OF_A_PIPE)
                 ? ERROR + plain(text.substring(OF_A_PIPE.length()).strip()) + "\n"
                 : plain(text);

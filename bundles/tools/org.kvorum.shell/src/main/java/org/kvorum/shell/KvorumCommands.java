@@ -368,16 +368,23 @@ public final class KvorumCommands {
         var all = new ArrayList<>(command);
         all.addAll(words);
         var wanted = Arguments.option(all, "--member").or(() -> selectedMember(session));
+        var endpoints = Arguments.option(all, "--endpoints").map(urls -> List.of(urls.split(",", -1)));
         // only when a command connects, so that its help needs no member
         Connector connector = flags -> {
             var target = targets.find(wanted);
-            return new MemberConnections(targets.settingsOf(target.name()), target.channel());
+            return new MemberConnections(
+                    targets.settingsOf(target.name()), target.channel(), endpoints.orElse(List.of()));
         };
         var passwords = session.get(PASSWORDS) instanceof Passwords own ? own : new Passwords(_ -> Optional.empty());
         // without a value, put would take all later lines of the session
         var in = command.contains("put") && !isRedirected() ? InputStream.nullInputStream() : input(session);
         var streams = new StandardStreams(in, output(session), errors(session));
-        var host = new MemberHost(environment, passwords.reader(), columns(session));
+        boolean asText = KvorumctlRun.choosesText(all);
+        var host = new MemberHost(environment, passwords.reader(), columns(session), reply -> {
+            if (!asText) {
+                StatementRunner.offer(session, () -> Item.of(reply));
+            }
+        });
         KvorumctlRun.run(all, new Execution(connector, streams, host, new Stop()));
     }
 
@@ -386,7 +393,7 @@ public final class KvorumCommands {
         var process = Process.Utils.current();
         var typed = process == null
                 ? Optional.<List<String>>empty()
-                : TypedLine.argumentsOf(command, process.job().command().toString());
+                : Script.argumentsOf(command, process.job().command().toString());
         if (typed.isEmpty() && Arrays.asList(evaluated).contains(null)) {
             throw new ShellException(
                     "an argument is null or an undefined variable; for a literal string, use single quotes");
@@ -410,6 +417,9 @@ public final class KvorumCommands {
         var given = new Arguments(typed(name, words));
         var rows = command.apply(given);
         given.end();
+        if (!given.json()) {
+            StatementRunner.offer(session, () -> Optional.of(Item.ofRows(rows.objects())));
+        }
         var out = output(session);
         out.print(given.json() ? rows.json() : rows.table(columns(session)));
         out.flush();
@@ -430,14 +440,21 @@ public final class KvorumCommands {
     /** Returns the width for tables; 0 if the output goes to a pipe or a file. */
     private static int columns(CommandSession session) {
         var process = Process.Utils.current();
-        return (process == null || process.isTty(1)) && session.get(COLUMNS) instanceof Number columns
+        return (process == null || isTerminal(process, 1)) && session.get(COLUMNS) instanceof Number columns
                 ? columns.intValue()
                 : 0;
     }
 
     private static boolean isRedirected() {
         var process = Process.Utils.current();
-        return process != null && !process.isTty(0);
+        return process != null && !isTerminal(process, 0);
+    }
+
+    /** For Gogo, every stream that a statement inherits from its block is a terminal. */
+    private static boolean isTerminal(Process process, int descriptor) {
+        var outermost = process.job().parent();
+        return process.isTty(descriptor)
+                && (outermost == null || outermost.processes().stream().allMatch(outer -> outer.isTty(descriptor)));
     }
 
     /** Returns the input of the pipe, or the keyboard. */

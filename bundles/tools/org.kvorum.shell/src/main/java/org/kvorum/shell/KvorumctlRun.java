@@ -30,6 +30,12 @@ final class KvorumctlRun {
         }
     }
 
+    /** Returns whether a flag asks for a certain text, which a script then gets instead of objects. */
+    static boolean choosesText(List<String> words) {
+        return words.subList(0, Arguments.optionsEnd(words)).stream()
+                .anyMatch(word -> word.matches("(-w|--(json|write-out|hex|print-value-only|count-only)).*"));
+    }
+
     static List<String> styled(List<String> words) {
         int end = Arguments.optionsEnd(words);
         var styled = new ArrayList<>(words.subList(0, end));

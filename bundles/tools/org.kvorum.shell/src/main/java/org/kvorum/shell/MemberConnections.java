@@ -20,9 +20,9 @@ import org.kvorum.settings.Setting;
 import org.kvorum.tls.TlsFiles;
 
 /**
- * The channel to a member of this process, and connections to the other members for {@code --cluster}. These use the
- * member's own certificate. Without {@code --trusted-ca-file}, the CAs of the system verify the other members. With
- * {@code --auto-tls}, nothing can.
+ * The channel to a member of this process, and connections to the other members for {@code --cluster} and
+ * {@code --endpoints}. These use the member's own certificate. Without {@code --trusted-ca-file}, the CAs of the system
+ * verify the other members. With {@code --auto-tls}, nothing can.
  */
 final class MemberConnections implements Connections {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -30,16 +30,25 @@ final class MemberConnections implements Connections {
     private final MemberSettings settings;
     private final Scheduler scheduler = Scheduler.system();
     private final RpcClient own;
+
+    /** The value of {@code --endpoints}; empty without it. */
+    private final List<String> chosen;
+
     private @Nullable Connections others;
 
-    MemberConnections(MemberSettings settings, RpcChannel own) {
+    MemberConnections(MemberSettings settings, RpcChannel own, List<String> chosen) {
+        this.chosen = chosen;
         this.settings = settings;
         this.own = new RpcClient(ChannelSource.of(own), Credentials.NONE, scheduler);
     }
 
     @Override
     public List<String> endpoints() {
-        return List.of(urls().isEmpty() ? settings.get(Setting.NAME) : urls().get(0));
+        return chosen.isEmpty() ? List.of(self()) : chosen;
+    }
+
+    private String self() {
+        return urls().isEmpty() ? settings.get(Setting.NAME) : urls().get(0);
     }
 
     private List<String> urls() {
@@ -48,12 +57,12 @@ final class MemberConnections implements Connections {
 
     @Override
     public RpcClient any() {
-        return own;
+        return chosen.size() > 1 ? others().any() : to(endpoints().getFirst());
     }
 
     @Override
     public RpcClient to(String other) {
-        return endpoints().contains(other) || urls().contains(other) ? own : others().to(other);
+        return self().equals(other) || urls().contains(other) ? own : others().to(other);
     }
 
     @Override

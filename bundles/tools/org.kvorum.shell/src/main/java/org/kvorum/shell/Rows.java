@@ -81,6 +81,10 @@ final class Rows {
 
     /** Returns the rows as JSON. The names are the headers in lower case and with underscores. */
     String json() {
+        return Json.encode(objects()) + "\n";
+    }
+
+    List<Map<String, Object>> objects() {
         var objects = new ArrayList<Map<String, Object>>();
         for (var row : rows) {
             var object = new LinkedHashMap<String, Object>();
@@ -89,6 +93,6 @@ final class Rows {
             }
             objects.add(object);
         }
-        return Json.encode(objects) + "\n";
+        return objects;
     }
 }

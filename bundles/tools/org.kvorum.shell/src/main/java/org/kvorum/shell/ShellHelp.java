@@ -78,15 +78,25 @@ final class ShellHelp {
 
             Shell
               help [COMMAND|TOPIC]              Show help for a command or a topic
-              grep [-i] [-v] [-c] TEXT          Filter a pipe; -i ignores case, -v inverts, -c counts
+              grep [-i] [-v] [-n] [-q] REGEX    Filter a pipe; -i ignores case, -v inverts, -q only tests
               cat FILE                          Print a file on the member's host
               echo WORD...                      Print the arguments
+              tac [-l]                          Return a pipe as a string, or as a list of lines
+              source FILE [ARGUMENT...]         Run a script file on the member's host
+              each LIST { ... }                 Run a block for each element, which is $it
+              if { ... } { ... } [{ ... }]      Run the second block if the first is true, or else the third
+              while { ... } { ... }             Repeat the second block while the first is true (also: until)
+              not { ... }                       Negate a condition
+              try { ... } [{ ... }]             Run the second block if the first fails
+              throw MESSAGE                     Fail
+              set                               Show the variables; NAME = VALUE sets one
               exit                              End the session; with --shell, this stops the member
             """;
 
     private static final String RULES = """
 
             Arguments are taken literally; quote those that contain spaces. Put spaces around | > < and ;
+            $NAME inserts a variable, and (COMMAND ARGUMENT...) a result. Files are on the member's host.
             --json prints JSON. --member NAME chooses among several members of this process.""";
 
     /** The parts of Kvorum's commands that kvorumctl does not have. */

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
-import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Function;
 import org.kvorum.cli.shell.ShellConnection;
 
@@ -23,7 +22,6 @@ final class ShellSession implements ShellConnection {
     private static final int INTERRUPTED = 130;
 
     private static final Set<String> ENDS = Set.of("exit", "quit");
-    private static final String TYPED = "kvorum.typed.";
 
     private final CommandProcessor processor;
     private final InputStream in;
@@ -32,6 +30,7 @@ final class ShellSession implements ShellConnection {
     private final String greeting;
     private final Candidates completer;
 
+    private final ScriptLimit limit;
     private volatile CommandSession gogo;
     private volatile boolean interrupted;
 
@@ -39,7 +38,8 @@ final class ShellSession implements ShellConnection {
     private volatile boolean failed;
 
     /** Opens a session. */
-    ShellSession(CommandProcessor processor, ShellUser user, String greeting, Candidates completer) {
+    ShellSession(CommandProcessor processor, ShellUser user, String greeting, Candidates completer, ScriptLimit limit) {
+        this.limit = limit;
         this.greeting = greeting;
         this.completer = completer;
         this.errors = new PrintStream(user.streams().errors(), true, StandardCharsets.UTF_8);
@@ -54,14 +54,17 @@ final class ShellSession implements ShellConnection {
             public void close() {}
         };
         this.gogo = create();
-        put("SCOPE", KvorumCommands.SCOPE + "felix:*");
+        put("SCOPE", KvorumCommands.SCOPE + "felix:gogo:*");
         put("help", (Function) ShellHelp::run);
         put(KvorumCommands.PASSWORDS, new KvorumCommands.Passwords(user.passwords()));
-        TextTools.addTo(this);
+        put(StatementRunner.NAME, new StatementRunner(limit));
+        put("source", (Function) StatementRunner::source);
+        // the runner decides what goes into a pipe
+        put(".FormatPipe", false);
     }
 
     private CommandSession create() {
-        return processor.createSession(in, out, new PrintStream(errors, true, StandardCharsets.UTF_8) {
+        var session = processor.createSession(in, out, new PrintStream(errors, true, StandardCharsets.UTF_8) {
             // Gogo prints the failure of a command in the middle of a pipe.
             @Override
             public void write(byte[] bytes, int offset, int length) {
@@ -80,6 +83,8 @@ final class ShellSession implements ShellConnection {
             @Override
             public void close() {}
         });
+        session.setJobListener(limit);
+        return session;
     }
 
     /** Sets a variable. One that is a {@link Function} is a command of this session only. */
@@ -110,18 +115,11 @@ final class ShellSession implements ShellConnection {
         put(KvorumCommands.COLUMNS, columns);
         failed = false;
         int code = 0;
-        var names = new ArrayList<String>();
+        limit.reset();
         try {
-            var script = TypedLine.replace(line, this::isOwn, words -> {
-                var name = TYPED + names.size();
-                names.add(name);
-                put(name, (Function) (session, _) -> call(session, words));
-                return name;
-            });
-            var result = gogo.execute(script);
-            if (result != null) {
-                out.println(gogo.format(result, Converter.INSPECT).toString().stripTrailing());
-            }
+            gogo.execute(Script.translate(line, "", name -> StatementRunner.isOwn(gogo, name)));
+        } catch (Script.IncompleteException e) {
+            return INCOMPLETE;
         } catch (InterruptedException e) {
             if (!interrupted) {
                 code = INTERRUPTED;
@@ -140,17 +138,6 @@ final class ShellSession implements ShellConnection {
             return INTERRUPTED;
         }
         return code == 0 && failed ? 1 : code;
-    }
-
-    private boolean isOwn(String word) {
-        return gogo.get(ShellHelp.scoped(word)) instanceof Function;
-    }
-
-    private static Object call(CommandSession session, List<String> words) throws Exception {
-        if (!(session.get(ShellHelp.scoped(words.get(0))) instanceof Function command)) {
-            throw new ShellException("the bundle of the command " + words.get(0) + " has stopped");
-        }
-        return command.execute(session, new ArrayList<>(words.subList(1, words.size())));
     }
 
     /** Replaces Gogo's session, whose channels an interrupt may have closed. This ends its background jobs. */

@@ -4,6 +4,7 @@ package org.kvorum.shell;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.Converter;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.cli.Commands;
 import org.kvorum.cli.shell.ShellConnection.ShellUser;
@@ -23,6 +24,7 @@ public final class ShellSessions {
     private final BundleContext context;
     private final CommandProcessor processor;
     private final LocalMembers targets;
+    private final Environment environment;
     private @Nullable ServiceRegistration<Converter> converter;
 
     /** Creates the component. */
@@ -30,7 +32,9 @@ public final class ShellSessions {
     public ShellSessions(
             BundleContext context,
             @Reference(name = "processor") CommandProcessor processor,
-            @Reference(name = "targets") LocalMembers targets) {
+            @Reference(name = "targets") LocalMembers targets,
+            @Reference(name = "environment") Environment environment) {
+        this.environment = environment;
         this.context = context;
         this.processor = processor;
         this.targets = targets;
@@ -43,8 +47,12 @@ public final class ShellSessions {
             // only now, because it is valid for all shells of the framework
             converter = context.registerService(Converter.class, bundles, null);
         }
-        var session =
-                new ShellSession(processor, user, greeting(), new Candidates(Commands.ofShell(), targets, context));
+        var session = new ShellSession(
+                processor,
+                user,
+                greeting(),
+                new Candidates(Commands.ofShell(), targets, context),
+                new ScriptLimit(environment.memory().heapBytes() / 16));
         bundles.addTo(session);
 
         return session;

@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.threadio.ThreadIOImpl;
+import org.apache.felix.gogo.shell.Posix;
 import org.apache.felix.service.command.CommandSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.shell.ShellConnection;
 import org.kvorum.cli.shell.ShellConnection.ShellUser;
@@ -49,7 +51,7 @@ final class RemoteShellTest {
      * Shared by all tests, since the thread of an interrupted command may reset the streams after its session has
      * ended.
      */
-    private static final ThreadIOImpl STREAMS = new ThreadIOImpl();
+    static final ThreadIOImpl STREAMS = new ThreadIOImpl();
 
     @TempDir
     Path directory;
@@ -73,6 +75,7 @@ final class RemoteShellTest {
     @BeforeEach
     void listen() throws IOException {
         var processor = new CommandProcessorImpl(STREAMS);
+        processor.addCommand("gogo", new Posix());
         processor.addCommand("test", commands, "linger");
         processor.addCommand("test", commands, "read");
         processor.addCommand("test", commands, "fail");
@@ -80,7 +83,8 @@ final class RemoteShellTest {
         listener = ShellSocket.listen(directory);
         server = new RemoteShell(
                 listener,
-                new ShellSessions(context, processor, new LocalMembers(new MemberDefinitions(context))),
+                new ShellSessions(
+                        context, processor, new LocalMembers(new MemberDefinitions(context)), idle(Environment.class)),
                 idle(Environment.class));
         server.start();
     }
@@ -191,7 +195,7 @@ final class RemoteShellTest {
     }
 
     /** Returns a fake whose methods return null, {@code true} or another fake. */
-    private static <T> T idle(Class<T> type) {
+    static <T> T idle(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
@@ -199,6 +203,9 @@ final class RemoteShellTest {
     }
 
     private static @Nullable Object result(Class<?> type) {
+        if (type == MemoryBudget.class) {
+            return new MemoryBudget(1L << 30);
+        }
         return type == Bundle.class ? idle(type) : type == boolean.class ? true : null;
     }
 

@@ -37,6 +37,11 @@ final class Distribution {
         return jars("platform");
     }
 
+    /** Returns Felix's bundle with the commands for scripts. */
+    static Path gogoShell() {
+        return jars("lib/gogo").getFirst();
+    }
+
     /** Returns the bundles of the backup. */
     static List<Path> backup() {
         return jars("backup");

@@ -76,6 +76,7 @@ final class KvorumFramework implements AutoCloseable {
         settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         settings.put("felix.cm.dir", seat.directory().resolve("config").toString());
         settings.put("felix.fileinstall.dir", seat.directory().resolve("conf").toString());
+        settings.put("gosh.args", "--nointeractive");
         settings.put("felix.fileinstall.poll", "100");
         settings.put("felix.fileinstall.noInitialDelay", "true");
         // as in the launcher: File Install would rewrite each file, and could meanwhile read it as an empty one
@@ -120,6 +121,7 @@ final class KvorumFramework implements AutoCloseable {
                         shellSocket,
                         FrameworkUtil.asDictionary(Map.of("kvorum.shell", "true")));
         var bundles = new ArrayList<Bundle>();
+        bundles.add(install(Distribution.gogoShell()));
         for (var jar : Distribution.platform()) {
             bundles.add(install(jar));
         }

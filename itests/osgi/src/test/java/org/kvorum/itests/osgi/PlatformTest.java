@@ -122,7 +122,7 @@ class PlatformTest {
         for (var command : List.of("status", "member list", "platform", "config describe")) {
             assertThat(shell.run(command, 80).lines()).as(command).allMatch(line -> line.length() <= 80);
         }
-        assertThat(shell.run("status | grep -c 3.7.5", 80)).isEqualTo("1\n");
+        assertThat(shell.run("status | grep 3.7.5", 80)).hasLineCount(1).hasSizeGreaterThan(80);
     }
 
     /** A command with the same name as one of Kvorum's, like Gogo's own {@code watch}. */
@@ -157,8 +157,7 @@ class PlatformTest {
         assertThat(shell.run("get k")).isEmpty();
         assertThat(shell.run("echo piped | put k ; get k")).isEqualTo("OK\nk\npiped\n\n");
         assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep \"x\":")).startsWith("Error: a space must follow");
-        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep -c {\"x\":$1}"))
-                .isEqualTo("OK\n1\n");
+        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep x")).isEqualTo("OK\n{\"x\":$1}\n");
         var file = Files.write(directory.resolve("bytes"), new byte[] {'\r', '\n', -1, 0});
         assertThat(shell.run("cat " + file + " | put k ; get k -w json")).contains("\"DQr/AA==\"");
     }

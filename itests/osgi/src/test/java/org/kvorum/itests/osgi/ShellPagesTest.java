@@ -107,6 +107,11 @@ class ShellPagesTest {
 
     @Test
     void thePageAboutTheShell() throws Exception {
+        var scripts =
+                Pattern.compile("(?s)`(\\w+\\.gogo)`[^`]*```gogo\n(.*?)```").matcher(Files.readString(SHELL));
+        while (scripts.find()) {
+            Files.writeString(directory.resolve(scripts.group(1)), scripts.group(2));
+        }
         var steps = steps(SHELL);
         // The member with a terminal runs first, because it needs the ports of the other one.
         var start = steps.stream()
@@ -130,6 +135,9 @@ class ShellPagesTest {
                 .endsWith("OK\na\n2\n");
         assertThat(runToEnd("kvorumctl shell 2>/dev/null; echo $?", "get\nput a 3\n"))
                 .isEqualTo("128\n");
+        assertThat(runToEnd("kvorumctl shell", "each [x y] {\n  echo $it\n}\ntxn <<END\n\nget a\n\n\nEND\n"))
+                .isEqualTo("x\ny\nSUCCESS\n\na\n2\n");
+        assertThat(runToEnd("kvorumctl shell; echo $?", "each [x y] {\n")).endsWith("here document\n1\n");
         // Other tests may run members too. Then the error lists this one.
         assertThat(runToEnd("kvorumctl 'shell' -c 'config members' || true", ""))
                 .contains("default.etcd");

@@ -271,6 +271,7 @@ public final class Invocation implements AutoCloseable {
     /** Prints a reply, with or without keys. */
     public void show(Reply reply, boolean valueOnly) {
         format().show(reply, new Style(hex(), valueOnly, execution.host().columns()), output);
+        execution.host().shown(reply);
     }
 
     @Override

@@ -70,11 +70,13 @@ public final class ShellCommand {
             var shell = new SocketShell(
                     socket,
                     new ShellUser(new StandardStreams(input, streams.output(), streams.errors()), host::askPassword));
-            return Math.max(
-                    0,
-                    single
-                            ? shell.execute(call.values().text("command"), host.isTerminal() ? columns() : 0)
-                            : script(shell, input));
+            int code = single
+                    ? shell.execute(call.values().text("command"), host.isTerminal() ? columns() : 0)
+                    : script(shell, input);
+            if (code == ShellConnection.INCOMPLETE) {
+                throw new CommandFailure(CommandFailure.ERROR, "the input ends inside a block or a here document");
+            }
+            return Math.max(0, code);
         } catch (SocketShell.OutputException e) {
             // a reader such as head has all that it wants
             var reason = String.valueOf(e.getMessage());
@@ -131,11 +133,13 @@ public final class ShellCommand {
 
     private static int script(ShellConnection shell, InputStream input) throws IOException {
         int code = 0;
+        var text = "";
         for (var line = Lines.bytes(input, Integer.MAX_VALUE);
                 line.length > 0;
                 line = Lines.bytes(input, Integer.MAX_VALUE)) {
-            code = shell.execute(RawArguments.text(line).replaceFirst("\r?\n$", ""), 0);
-            if (code != 0) {
+            text = (code == 0 ? "" : text + "\n") + RawArguments.text(line).replaceFirst("\r?\n$", "");
+            code = shell.execute(text, 0);
+            if (code != 0 && code != ShellConnection.INCOMPLETE) {
                 break;
             }
         }

@@ -14,6 +14,9 @@ public interface ShellConnection extends AutoCloseable {
     /** The result of a line that ends the session. */
     int ENDED = -1;
 
+    /** The result of a line that ends inside a block. Nothing has run; send it again together with the next line. */
+    int INCOMPLETE = -2;
+
     /**
      * The user's side of a session. The session never closes the streams.
      *
@@ -28,7 +31,7 @@ public interface ShellConnection extends AutoCloseable {
      * Runs a line, and waits until it has ended. Its output and its errors go to the user's streams.
      *
      * @param columns the width of the terminal; 0 for none
-     * @return the exit code, or {@link #ENDED}
+     * @return the exit code, {@link #ENDED} or {@link #INCOMPLETE}
      * @throws IOException if the connection is lost; the command may have run
      */
     int execute(String line, int columns) throws IOException;

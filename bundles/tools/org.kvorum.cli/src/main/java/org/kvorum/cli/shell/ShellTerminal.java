@@ -89,7 +89,12 @@ public final class ShellTerminal implements Closeable {
                         candidates.add(new Candidate(word, word, null, null, null, null, !word.endsWith("/")))));
         for (boolean more = true; more && !closed.getAsBoolean(); ) {
             try {
-                more = shell.execute(reader.readLine("kvorum> "), columns()) != ShellConnection.ENDED;
+                var text = reader.readLine("kvorum> ");
+                int code;
+                while ((code = shell.execute(text, columns())) == ShellConnection.INCOMPLETE) {
+                    text += "\n" + reader.readLine("> ");
+                }
+                more = code != ShellConnection.ENDED;
             } catch (UserInterruptException e) {
                 // Ctrl-C discards the line
             } catch (EndOfFileException e) {

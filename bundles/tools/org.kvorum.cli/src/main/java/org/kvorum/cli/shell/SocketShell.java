@@ -37,7 +37,13 @@ public final class SocketShell implements ShellConnection {
         var reader = new Thread(this::receive, "kvorum-shell-client");
         reader.setDaemon(true);
         reader.start();
-        var first = awaitDone();
+        ShellFrame first;
+        try {
+            first = awaitDone();
+        } catch (IOException e) {
+            throw new IOException(
+                    "the member is stopping, or its bundle org.kvorum.shell cannot start; see the member's log", e);
+        }
         this.greeting = first.data().toStringUtf8();
         if (first.number() != 0) {
             channel.close();

@@ -46,7 +46,10 @@ public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
             bundles.removeIf(jar -> jar.toString().endsWith("-linux-x86_64.jar"));
             bundles.addAll(jarsIfPresent(home.resolve("lib/aarch64")));
         }
-        return new Distribution(home, List.copyOf(bundles), jarsIfPresent(home.resolve("platform")));
+        // Felix's shell is not in platform/, because it would take the terminal of other frameworks.
+        var platform = new ArrayList<>(jarsIfPresent(home.resolve("lib/gogo")));
+        platform.addAll(jarsIfPresent(home.resolve("platform")));
+        return new Distribution(home, List.copyOf(bundles), List.copyOf(platform));
     }
 
     /**

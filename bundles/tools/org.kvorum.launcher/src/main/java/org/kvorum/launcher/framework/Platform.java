@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -117,6 +118,8 @@ final class Platform {
         return Map.ofEntries(
                 Map.entry(Constants.FRAMEWORK_BOOTDELEGATION, ConfigurationFiles.SHARED_PACKAGES),
                 Map.entry(Constants.FRAMEWORK_BUNDLE_PARENT, Constants.FRAMEWORK_BUNDLE_PARENT_FRAMEWORK),
+                // otherwise Felix's shell bundle reads standard input, and stops the framework at its end
+                Map.entry("gosh.args", "--nointeractive"),
                 Map.entry("felix.fileinstall.dir", source.toString()),
                 // by default, each start creates directories with random names, and tries forever if that fails
                 Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
@@ -204,16 +207,45 @@ final class Platform {
         }
     }
 
-    /** Opens the socket again after a repair has replaced a lost data directory. */
+    /**
+     * Opens the socket again after a repair has replaced a lost data directory. Disconnects the clients that the shell
+     * bundle will not serve. One poll without that bundle may only have met its update.
+     */
     private void keepListening(BundleContext context) {
         try {
+            int unserved = 0;
             for (boolean open = shellSocket != null; open && !stopping.await(2, TimeUnit.SECONDS); ) {
                 if (Files.isDirectory(settings.ownDirectory()) && Files.notExists(socketPath())) {
                     open = listen(context);
                 }
+                unserved = isShellServed() ? 0 : unserved + 1;
+                if (unserved > 1) {
+                    disconnectShellClients();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isShellServed() {
+        try {
+            return shellService != null && shellService.getReference().getUsingBundles() != null;
+        } catch (IllegalStateException frameworkStopped) {
+            return false;
+        }
+    }
+
+    private void disconnectShellClients() {
+        var socket = Objects.requireNonNull(shellSocket);
+        try {
+            for (var client = socket.accept(); client != null; client = socket.accept()) {
+                client.close();
+                LOG.warn(
+                        "refused a shell client, because the bundle org.kvorum.shell or one that it needs is not active");
+            }
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("failed to refuse a shell client");
         }
     }
 
