@@ -7,6 +7,11 @@ import java.nio.charset.StandardCharsets;
 public final class Hpack {
     private Hpack() {}
 
+    /** Sets the size of the peer's table to zero. This may only begin a header block. */
+    public static void emptyTable(FrameOutput out) {
+        integer(out, 0x20, 5, 0);
+    }
+
     /** Writes a field that does not enter the peer's table. The name must be in lower case; the value becomes UTF-8. */
     public static void literal(FrameOutput out, String name, String value) {
         literal(out, name.getBytes(StandardCharsets.US_ASCII), value.getBytes(StandardCharsets.UTF_8));

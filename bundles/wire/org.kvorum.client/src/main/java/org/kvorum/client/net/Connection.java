@@ -123,6 +123,8 @@ final class Connection implements MemberConnector.Channel {
     public RequestStream open(String method, Map<String, String> metadata, ResponseStream responses) {
         // Headers without indexing need no state that the order of streams would change.
         var head = new FrameOutput(256);
+        // A server that lowers the size of the table waits for this confirmation (RFC 9113, 4.3.1).
+        Hpack.emptyTable(head);
         Hpack.literal(head, ":method", "POST");
         Hpack.literal(head, ":scheme", endpoint.usesTls(options.tlsByDefault()) ? "https" : "http");
         Hpack.literal(head, ":path", "/" + method);
