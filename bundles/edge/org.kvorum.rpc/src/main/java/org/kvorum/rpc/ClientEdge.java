@@ -5,6 +5,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget.Share;
@@ -80,7 +81,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             Exposition exposition,
             Mounts mounts,
             PageMounts pages,
-            EventLoops loops) {
+            EventLoops loops,
+            Supplier<List<String>> missingServices) {
         var options = ClientPortOptions.of(settings);
         int messageBytesMax = options.limits().messageBytesMax();
         this.largeResponses = new LargeMessageSender(environment.memory().part(Share.LARGE_RESPONSES));
@@ -110,7 +112,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                         options.security().clientCertificates(),
                         pages,
                         profiles,
-                        scrapes));
+                        scrapes,
+                        missingServices));
         try {
             this.server =
                     new HttpServer(bindings(settings, http, member.joined()), options, environment, metrics, loops);

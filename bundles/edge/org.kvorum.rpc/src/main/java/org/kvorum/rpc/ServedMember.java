@@ -3,6 +3,7 @@ package org.kvorum.rpc;
 
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
@@ -125,7 +127,8 @@ final class ServedMember implements AutoCloseable {
                             .page(accept),
                     mounts,
                     pages,
-                    loops);
+                    loops,
+                    this::missingServices);
             synchronized (this) {
                 edge = opened;
                 // The settings may have changed while the edge was being opened, and there is no other notification.
@@ -147,6 +150,18 @@ final class ServedMember implements AutoCloseable {
                 exit.accept(FAILED);
             }
         }
+    }
+
+    /** Without any other bundle of the client API, the member stops or closes its ports. */
+    private List<String> missingServices() {
+        var missing = new ArrayList<String>();
+        if (member.keys().watches().isMissing()) {
+            missing.add("watches");
+        }
+        if (mounts.find(ApiMethod.LOCK.path()) == null || mounts.find(ApiMethod.CAMPAIGN.path()) == null) {
+            missing.add("locks and elections");
+        }
+        return missing;
     }
 
     private static boolean isMain(@Nullable ServiceReference<MemberDefinition> reference) {

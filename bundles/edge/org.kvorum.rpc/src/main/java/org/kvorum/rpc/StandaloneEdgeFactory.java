@@ -40,7 +40,8 @@ public final class StandaloneEdgeFactory implements ClientEdgeFactory {
                     telemetry.exposition(),
                     mounts,
                     new PageMounts(),
-                    loops);
+                    loops,
+                    List::of);
             return new OpenEdge(edge, loops);
         } catch (RuntimeException e) {
             loops.close();

@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.call.ResponseBuffers;
@@ -38,7 +39,8 @@ final class EdgeFixture implements AutoCloseable {
 
     EdgeFixture(FakeMember member, Map<String, String> settings, TestEnvironment environment) {
         this.member = member;
-        this.edge = new ClientEdge(member, config(settings), environment, metrics, metrics, mounts, pages, loops);
+        this.edge =
+                new ClientEdge(member, config(settings), environment, metrics, metrics, mounts, pages, loops, List::of);
         this.port = edge.addresses().get(0) instanceof InetSocketAddress inet ? inet.getPort() : 0;
         this.channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()

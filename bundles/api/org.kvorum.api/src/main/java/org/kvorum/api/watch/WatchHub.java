@@ -20,6 +20,11 @@ public interface WatchHub extends AutoCloseable {
         task.run();
     }
 
+    /** Returns whether no bundle provides watches at present. Thread-safe. */
+    default boolean isMissing() {
+        return false;
+    }
+
     /**
      * Ends the watchers whose callers have lost their permission. Must be called after each change of permissions,
      * before later changes of keys are published.

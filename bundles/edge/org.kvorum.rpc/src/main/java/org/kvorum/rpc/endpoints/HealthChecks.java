@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
 import org.kvorum.api.telemetry.Metrics;
@@ -17,14 +18,17 @@ import org.kvorum.text.Json;
 /** {@code /health}, {@code /livez} and {@code /readyz}. */
 final class HealthChecks {
     private static final String OK = "";
+    private static final String CLIENT_API = "client_api";
 
     private final KvorumMember member;
+    private final Supplier<List<String>> missingServices;
     private final Metrics.Counter successes;
     private final Metrics.Counter failures;
     private final Metrics.Gauge states;
     private final Metrics.Counter outcomes;
 
-    HealthChecks(KvorumMember member, Metrics metrics) {
+    HealthChecks(KvorumMember member, Metrics metrics, Supplier<List<String>> missingServices) {
+        this.missingServices = missingServices;
         this.member = member;
         successes = metrics.counter("etcd_server_health_success", "Requests to /health that succeeded.");
         failures = metrics.counter("etcd_server_health_failures", "Requests to /health that failed.");
@@ -90,6 +94,12 @@ final class HealthChecks {
         wanted.stream()
                 .filter(check -> !excluded.contains(check.id()))
                 .forEach(check -> results.put(check.id(), check.run(member)));
+        // Only when it fails, so that a healthy member lists the same checks as etcd.
+        var missing = exchange.path().equals("/readyz") ? missingServices.get() : List.<String>of();
+        if (!missing.isEmpty() && !excluded.contains(CLIENT_API)) {
+            var error = "no active bundle serves " + String.join(", ", missing);
+            results.put(CLIENT_API, CompletableFuture.completedFuture(Optional.of(error)));
+        }
         var _ = CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
                 .thenRun(() -> report(exchange, type, results));
     }
@@ -100,7 +110,10 @@ final class HealthChecks {
         for (var result : results.entrySet()) {
             var error = result.getValue().join().orElse(OK);
             healthy &= error.isEmpty();
-            states.set(error.isEmpty() ? 1 : 0, result.getKey(), type);
+            if (!result.getKey().equals(CLIENT_API)) {
+                // That check has no successes, which would set the gauge again.
+                states.set(error.isEmpty() ? 1 : 0, result.getKey(), type);
+            }
             outcomes.add(1, result.getKey(), error.isEmpty() ? "success" : "error", type);
             report.append(error.isEmpty() ? "[+]" : "[-]").append(result.getKey());
             report.append(error.isEmpty() ? " ok" : " failed: " + error).append('\n');

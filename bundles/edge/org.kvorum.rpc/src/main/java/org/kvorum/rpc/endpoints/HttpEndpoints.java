@@ -41,6 +41,7 @@ public final class HttpEndpoints {
      * @param pages the pages of other bundles
      * @param profiles the profiles of this process; {@code null} if clients may not read them
      * @param scrapes makes the metrics page
+     * @param missingServices returns the parts of the client API whose bundles are not active
      */
     public record Options(
             boolean gateway,
@@ -49,7 +50,8 @@ public final class HttpEndpoints {
             boolean usersFromCertificates,
             PageMounts pages,
             @Nullable Profiles profiles,
-            EventLoop scrapes) {}
+            EventLoop scrapes,
+            Supplier<List<String>> missingServices) {}
 
     /** Creates the endpoints of a member. */
     public HttpEndpoints(
@@ -58,7 +60,7 @@ public final class HttpEndpoints {
             Exposition exposition,
             Supplier<JsonGateway> newGateway,
             Options options) {
-        this.health = new HealthChecks(member, metrics);
+        this.health = new HealthChecks(member, metrics, options.missingServices());
         this.pages = new Pages(member, exposition, metrics, options.scrapes());
         this.rules = new AccessRules(options.cors(), options.hostWhitelist());
         this.member = member;

@@ -34,6 +34,11 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
     }
 
     @Override
+    public boolean isMissing() {
+        return hub.isMissing();
+    }
+
+    @Override
     public void accessChanged() {
         hub.accessChanged();
     }

@@ -84,7 +84,8 @@ final class RelayedHub implements WatchHub {
     }
 
     /** Returns whether there is no hub. Never blocks. */
-    boolean isMissing() {
+    @Override
+    public boolean isMissing() {
         return current == null;
     }
 
