@@ -28,5 +28,15 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.text</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -8,6 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
+import org.kvorum.text.TextFiles;
 
 /** Reads and writes short strings. All methods block. */
 public final class SmallFiles {
@@ -25,12 +26,24 @@ public final class SmallFiles {
      * twice, and fails if the results differ.
      */
     public static String read(Disk disk, Path path, int bytesMax) throws IOException {
+        return StandardCharsets.UTF_8.decode(bytes(disk, path, bytesMax)).toString();
+    }
+
+    /** Reads a file that a person has written, as {@link TextFiles#decode} does. */
+    public static String readText(Disk disk, Path path) throws IOException {
+        var buffer = bytes(disk, path, BYTES_MAX);
+        var content = new byte[buffer.remaining()];
+        buffer.get(content);
+        return TextFiles.decode(path.toString(), content);
+    }
+
+    private static ByteBuffer bytes(Disk disk, Path path, int bytesMax) throws IOException {
         try (var file = disk.openForReading(path)) {
             var content = read(file, bytesMax);
             if (!content.equals(read(file, bytesMax))) {
                 throw new FileSystemException(path.toString(), null, "two reads have returned different content");
             }
-            return StandardCharsets.UTF_8.decode(content).toString();
+            return content;
         }
     }
 

@@ -11,7 +11,7 @@ public final class TextFiles {
     private TextFiles() {}
 
     /**
-     * Decodes UTF-8.
+     * Decodes UTF-8, without the byte order mark that some editors write.
      *
      * @param where the file, for the message
      * @throws IOException if the bytes are not UTF-8, with the line
@@ -19,7 +19,7 @@ public final class TextFiles {
     public static String decode(String where, byte[] content) throws IOException {
         var in = ByteBuffer.wrap(content);
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(in).toString();
+            return StandardCharsets.UTF_8.newDecoder().decode(in).toString().replaceFirst("^\uFEFF", "");
         } catch (CharacterCodingException e) {
             int line = 1;
             for (int i = 0; i < in.position(); i++) {

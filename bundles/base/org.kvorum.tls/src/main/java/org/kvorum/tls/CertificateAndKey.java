@@ -25,13 +25,23 @@ record CertificateAndKey(PrivateKey key, List<X509Certificate> chain) {
             throw new IOException("KeyFile and CertFile must both be present[key: " + files.key() + ", cert: "
                     + files.certificate() + "]");
         }
-        var identity = new CertificateAndKey(
-                Pem.key(contents.of(files.key())), Pem.certificates(contents.of(files.certificate())));
+        var file = files.key();
+        CertificateAndKey identity;
+        try {
+            var key = Pem.key(contents.of(file));
+            file = files.certificate();
+            identity = new CertificateAndKey(key, Pem.certificates(contents.of(file)));
+        } catch (GeneralSecurityException e) {
+            throw new GeneralSecurityException(file + ": " + e.getMessage(), e);
+        }
         if (!KeyConverter.suitsTls(identity.chain.get(0).getPublicKey())) {
             throw new IOException("tls: " + files.certificate() + " has " + UNSUITABLE_KEY);
         }
         if (!identity.matches()) {
-            throw new KeyException("tls: private key does not match public key");
+            throw new KeyException("tls: private key does not match public key"
+                    + Pem.ignored(contents.of(file))
+                            .map(reason -> " (" + files.certificate() + ": " + reason + ")")
+                            .orElse(""));
         }
         return identity;
     }

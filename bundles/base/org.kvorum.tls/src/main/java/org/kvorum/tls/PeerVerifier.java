@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -28,6 +29,10 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
     private final @Nullable CertificatePool configured;
 
     private final X509Certificate[] announced;
+
+    /** Why that file has no CA, if it seems to have one. */
+    private final Optional<String> unusable;
+
     private final Revocations revocations;
     private final CertificateCheck check;
     private final InstantSource clock;
@@ -37,6 +42,9 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
             throws IOException, GeneralSecurityException {
         this.configured = files.authorities().isEmpty() ? null : read(files.authorities(), contents);
         this.announced = configured == null ? new X509Certificate[0] : configured.forRuntime();
+        this.unusable = announced.length > 0
+                ? Optional.empty()
+                : Pem.ignored(contents.of(files.authorities())).map(reason -> files.authorities() + ": " + reason);
         this.revocations = Revocations.of(files.revocations(), contents);
         this.check = check;
         this.clock = clock;
@@ -51,6 +59,9 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
     }
 
     private synchronized CertificatePool trusted() throws CertificateException {
+        if (unusable.isPresent()) {
+            throw new CertificateException("x509: certificate signed by unknown authority (" + unusable.get() + ")");
+        }
         if (configured != null) {
             return configured;
         }

@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bouncycastle.util.io.pem.PemObject;
@@ -45,7 +46,7 @@ public final class Pem {
             }
         }
         if (found.isEmpty()) {
-            throw new CertificateException("tls: failed to find any PEM data in certificate input");
+            throw new CertificateException("tls: failed to find any PEM data in certificate input" + hint(pem));
         }
         return List.copyOf(found);
     }
@@ -103,7 +104,7 @@ public final class Pem {
                         () -> KeyConverter.secret(block.getContent()));
             }
         }
-        throw new InvalidKeySpecException("tls: failed to find any PEM data in key input");
+        throw new InvalidKeySpecException("tls: failed to find any PEM data in key input" + hint(pem));
     }
 
     /**
@@ -137,6 +138,39 @@ public final class Pem {
             }
             return blocks;
         });
+    }
+
+    private static String hint(byte[] pem) {
+        return ignored(pem).map(reason -> " (" + reason + ")").orElse("");
+    }
+
+    /** Returns the line of the first block that {@link #blocks} ignores, and why; not for one in a comment. */
+    static Optional<String> ignored(byte[] pem) {
+        var text = new String(pem, StandardCharsets.ISO_8859_1);
+        if (text.contains("-\0-\0B\0E\0G\0I\0N")) {
+            return Optional.of("line 1: the file is in UTF-16; save it as ASCII");
+        }
+        var lines = List.of(text.split("\n", -1));
+        int begin = -1;
+        for (int i = 0; i < lines.size(); i++) {
+            var line = lines.get(i);
+            boolean begins = line.contains(BEGIN) && !line.startsWith("#");
+            if (begins && line.lastIndexOf(BEGIN) > 0) {
+                return Optional.of(
+                        "line " + (i + 1)
+                                + ": BEGIN must start the line; remove the byte order mark or the indentation, or add a line break");
+            }
+            if (begin >= 0 && line.startsWith(END) && isWellFormed(lines.subList(begin, i + 1))) {
+                begin = -1;
+            } else if (begin >= 0 && (begins || line.startsWith(END))) {
+                break;
+            } else if (begins) {
+                begin = i;
+            }
+        }
+        return begin < 0
+                ? Optional.empty()
+                : Optional.of("line " + (begin + 1) + ": the block is incomplete or malformed");
     }
 
     private static boolean isWellFormed(List<String> lines) {

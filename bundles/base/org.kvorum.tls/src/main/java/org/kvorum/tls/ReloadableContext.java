@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The certificate and the context for new connections. They are replaced after a change of the files. A context
@@ -35,6 +36,7 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
     static ReloadableContext forServer(ServerTlsOptions options, FileContents contents, InstantSource clock)
             throws IOException, GeneralSecurityException {
         var identity = CertificateAndKey.of(options.files(), contents);
+        warnOfIgnoredBlocks(options.files(), contents);
         boolean verifies = options.requiresClientCertificates();
         if (verifies) {
             CertificateReading.install();
@@ -56,6 +58,7 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
     static ReloadableContext forClient(
             ClientTlsOptions options, TlsProvider provider, FileContents contents, InstantSource clock)
             throws IOException, GeneralSecurityException {
+        warnOfIgnoredBlocks(options.files(), contents);
         var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
         CertificateReading.install();
         if (options.acceptsAll()) {
@@ -78,6 +81,18 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
                 builder.build(),
                 boringSsl && hasBoringSsl(options.protocols()) ? withoutResumption(builder) : null,
                 Instant.MAX);
+    }
+
+    /** These are no error, because a member must start with the files with which etcd starts. */
+    private static void warnOfIgnoredBlocks(TlsFiles files, FileContents contents) throws IOException {
+        for (var file : List.of(files.certificate(), files.authorities())) {
+            Pem.ignored(contents.of(file))
+                    .ifPresent(reason -> LoggerFactory.getLogger(ReloadableContext.class)
+                            .atWarn()
+                            .addKeyValue("path", file)
+                            .addKeyValue("error", reason)
+                            .log("ignoring a certificate in a PEM file"));
+        }
     }
 
     /** BoringSSL would resume a session although {@link PeerVerifier} has invalidated it, and verify nothing. */

@@ -34,6 +34,10 @@ final class ConfigurationProperties {
                 throw new IllegalArgumentException(
                         "the line of " + flag + " is not valid UTF-8; save the file in that encoding");
             }
+            if (value.matches("(?s)([\"']).*\\1|.*\\s#.*")) {
+                throw new IllegalArgumentException("the line of " + flag
+                        + " has quotes or a comment, which would be a part of its value; remove them");
+            }
             given.put(flag, value);
         }
         return given;

@@ -4,6 +4,7 @@ package org.kvorum.configadmin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.config.MemberDefinitions;
@@ -88,8 +89,10 @@ final class MemberConfigurationsTest {
         configure(Map.of("\uFEFFdata-dir", "other"));
         assertThat(setting("n1", "data-dir")).isEqualTo("other");
 
-        configure(Map.of("data-dir", "donn\uFFFDes"));
-        assertThat(setting("n1", "data-dir")).isEqualTo("other");
+        for (var misread : List.of("donn\uFFFDes", "'quoted'", "data # a comment")) {
+            configure(Map.of("data-dir", misread));
+            assertThat(setting("n1", "data-dir")).isEqualTo("other");
+        }
     }
 
     private void configure(Map<String, String> settings) {

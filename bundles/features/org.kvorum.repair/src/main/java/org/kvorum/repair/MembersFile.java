@@ -3,6 +3,7 @@ package org.kvorum.repair;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.kvorum.api.cluster.MembershipFactory;
@@ -33,13 +34,7 @@ final class MembersFile {
             return List.of();
         }
         try {
-            var text = SmallFiles.read(context.environment().disk(), Path.of(path));
-            if (!text.endsWith("\n")) {
-                throw new IOException("the file may be truncated: it must end with a line break");
-            }
-            var members = memberships
-                    .initial(text.strip().replaceAll("[\\s,]+", ","), "")
-                    .members();
+            var members = parse(path, SmallFiles.readText(context.environment().disk(), Path.of(path)), memberships);
             lastError = "";
             return members;
         } catch (IOException | IllegalArgumentException e) {
@@ -52,6 +47,35 @@ final class MembersFile {
             }
             return List.of();
         }
+    }
+
+    static List<MemberInfo> parse(String file, String text, MembershipFactory memberships) throws IOException {
+        var lines = text.lines().toList();
+        var entries = new ArrayList<String>();
+        for (int i = 0; i < lines.size(); i++) {
+            var where = file + ": line " + (i + 1) + ": ";
+            if (i == lines.size() - 1 && !text.endsWith("\n")) {
+                throw new IOException(where + "the file may be truncated: it must end with a line break");
+            }
+            for (var entry : lines.get(i).split("[\\s,]+", -1)) {
+                if (entry.startsWith("#")) {
+                    // It would be part of a name, and the member would stay.
+                    throw new IOException(where + "the file cannot have comments; delete the text");
+                }
+                try {
+                    if (!entry.isEmpty()) {
+                        var _ = memberships.initial(entry, "");
+                        entries.add(entry);
+                    }
+                } catch (IllegalArgumentException e) {
+                    throw new IOException(where + String.valueOf(e.getMessage()).replace("--initial-cluster: ", ""), e);
+                }
+            }
+        }
+        if (entries.isEmpty()) {
+            throw new IOException(file + " lists no member");
+        }
+        return memberships.initial(String.join(",", entries), "").members();
     }
 
     /** Returns whether the list has the address of this member. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
@@ -73,6 +74,14 @@ public final class SettingsReader {
         }
         var given = new LinkedHashMap<>(line);
         var shadowed = Variables.addTo(given, environment, notices);
+        new TreeMap<>(environment).forEach((name, value) -> {
+            // A shell keeps the carriage returns of a file with Windows line ends.
+            if (name.startsWith("ETCD_") && !value.equals(value.stripTrailing())) {
+                notices.add(Notice.warn(
+                        "the value of an environment variable ends with a space or a carriage return; check its file",
+                        Map.of("variable-name", name)));
+            }
+        });
         if (!shadowed.isEmpty()) {
             notices.add(Notice.fatal(
                     "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))",

@@ -5,10 +5,13 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.settings.Setting;
@@ -16,8 +19,13 @@ import org.kvorum.text.Suggestions;
 import org.kvorum.text.TextFiles;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
  * Parses a configuration file. Its keys are the names of flags in upper or lower case, except for TLS, discovery and
@@ -25,6 +33,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * counts.
  */
 final class YamlFile {
+    private static final String IGNORED = "ignoring a part of the configuration file";
+
     private YamlFile() {}
 
     /** Returns the settings in a file, and adds a warning for each key that looks like a typo. */
@@ -50,7 +60,7 @@ final class YamlFile {
             return given;
         }
         if (!(root instanceof Map<?, ?> keys)) {
-            throw new IllegalArgumentException("the file must contain a YAML mapping");
+            throw new IllegalArgumentException("the file must contain a YAML mapping (in " + file + ")");
         }
         for (var setting : Setting.all()) {
             var value = setting.yamlPath().isEmpty() ? null : find(keys, setting.yamlPath());
@@ -61,7 +71,45 @@ final class YamlFile {
         }
         MisplacedKeys.refuse(file, keys, given.keySet());
         warnOfTypos(keys, "", notices);
+        warnOfIgnoredParts(
+                file, new Compose(settings).composeAllFromInputStream(new ByteArrayInputStream(content)), notices);
         return given;
+    }
+
+    /** Like etcd, this reads only the first document, and only the last of equal keys. */
+    private static void warnOfIgnoredParts(String file, Iterable<Node> documents, List<Notice> notices) {
+        var ignored = new ArrayList<Node>();
+        try {
+            var all = documents.iterator();
+            if (all.hasNext()) {
+                addRepeatedKeys(all.next(), 2, ignored);
+            }
+            all.forEachRemaining(later -> {
+                if (later instanceof MappingNode) {
+                    ignored.add(later);
+                }
+            });
+        } catch (YamlEngineException e) {
+            notices.add(Notice.warn(IGNORED, Map.of("path", file, "error", reason(e))));
+        }
+        for (var node : ignored) {
+            int line = node.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
+            var cause = node instanceof ScalarNode key
+                    ? key.getValue() + " is repeated later"
+                    : "it follows a line with ---";
+            notices.add(Notice.warn(IGNORED, Map.of("path", file, "error", "line " + line + ": " + cause)));
+        }
+    }
+
+    private static void addRepeatedKeys(Node node, int levels, List<Node> ignored) {
+        var seen = new HashMap<String, Node>();
+        for (var entry :
+                levels > 0 && node instanceof MappingNode mapping ? mapping.getValue() : List.<NodeTuple>of()) {
+            if (entry.getKeyNode() instanceof ScalarNode key) {
+                Optional.ofNullable(seen.put(key.getValue(), key)).ifPresent(ignored::add);
+            }
+            addRepeatedKeys(entry.getValueNode(), levels - 1, ignored);
+        }
     }
 
     /** The parser does not say where the text is invalid. */

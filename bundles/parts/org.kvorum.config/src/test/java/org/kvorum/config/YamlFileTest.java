@@ -81,7 +81,7 @@ class YamlFileTest {
                 .doesNotContain("\n");
         assertThat(refusal(yamlOutcome("name: a\n\tdata-dir: b")))
                 .startsWith("error converting YAML to JSON: line 2: found character '\\t(TAB)'");
-        assertThat(refusal(yamlOutcome("- a"))).isEqualTo("the file must contain a YAML mapping");
+        assertThat(refusal(yamlOutcome("- a"))).isEqualTo("the file must contain a YAML mapping (in /etc/etcd.yml)");
         assertThat(refusal(yamlOutcome("initial-cluster-state: old")))
                 .isEqualTo("invalid value old for initial-cluster-state: invalid value (expected new or existing)");
         assertThat(refusal(read(Map.of("ETCD_CONFIG_FILE", "nowhere")))).startsWith("open nowhere: ");

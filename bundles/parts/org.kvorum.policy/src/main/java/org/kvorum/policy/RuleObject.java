@@ -6,7 +6,13 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -38,7 +44,9 @@ final class RuleObject {
      */
     static <T> T read(String where, String text, Set<String> names, Function<RuleObject, T> reader) throws IOException {
         try {
-            return reader.apply(new RuleObject(object("the file", JsonParser.parseString(text)), names));
+            var root = JsonParser.parseString(text);
+            refuseSlips(text);
+            return reader.apply(new RuleObject(object("the file", root), names));
         } catch (JsonParseException e) {
             var cause = e.getCause() == null ? e : e.getCause();
             throw new IOException(
@@ -50,6 +58,41 @@ final class RuleObject {
                     e);
         } catch (IllegalArgumentException e) {
             throw new IOException(where + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The lenient parser would take the last of two equal names, and typographic quotation marks as part of a text. */
+    private static void refuseSlips(String text) throws IOException {
+        var in = new JsonReader(new StringReader(text));
+        in.setStrictness(Strictness.LENIENT);
+        var objects = new ArrayDeque<Set<String>>();
+        for (var token = text.isBlank() ? JsonToken.END_DOCUMENT : in.peek();
+                token != JsonToken.END_DOCUMENT;
+                token = in.peek()) {
+            switch (token) {
+                case BEGIN_OBJECT -> {
+                    in.beginObject();
+                    objects.push(new HashSet<>());
+                }
+                case END_OBJECT -> {
+                    in.endObject();
+                    objects.pop();
+                }
+                case BEGIN_ARRAY -> in.beginArray();
+                case END_ARRAY -> in.endArray();
+                case NAME -> refuseIf(!objects.element().add(in.nextName()), "a name is repeated", in);
+                case STRING ->
+                    refuseIf(in.nextString().matches("[\u2018\u201C\u201E].*"), "a quotation mark is not \"", in);
+                case NULL -> refuseIf(true, "a value is empty; is there a trailing comma?", in);
+                default -> in.skipValue();
+            }
+        }
+    }
+
+    private static void refuseIf(boolean wrong, String what, JsonReader in) {
+        if (wrong) {
+            // Only its text tells the line.
+            throw new IllegalArgumentException(in.toString().replace("JsonReader ", "") + ": " + what);
         }
     }
 
@@ -65,8 +108,7 @@ final class RuleObject {
 
     private static void require(boolean valid, String what, String expected, JsonElement value) {
         if (!valid) {
-            throw new IllegalArgumentException(what + " must be " + expected + ", but is "
-                    + (value.isJsonNull() ? "empty; is there a trailing comma?" : value));
+            throw new IllegalArgumentException(what + " must be " + expected + ", but is " + value);
         }
     }
 

@@ -124,11 +124,13 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
 
     private List<RecipientStanzaReader> readers() throws BackupException {
         var readers = new ArrayList<RecipientStanzaReader>();
+        int number = 0;
         try {
-            for (var line : SmallFiles.read(disk, Path.of(identityFile))
+            for (var line : SmallFiles.readText(disk, Path.of(identityFile))
                     .lines()
                     .map(String::strip)
                     .toList()) {
+                number++;
                 if (!line.isEmpty() && !line.startsWith("#")) {
                     readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(line));
                 }
@@ -137,7 +139,7 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
             throw new BackupException("cannot read " + identityFile + ": " + FileFailure.reason(e), e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new BackupException(
-                    identityFile + " contains a line that is not an age private key (AGE-SECRET-KEY-1...)", e);
+                    identityFile + ": line " + number + " is not an age private key (AGE-SECRET-KEY-1...)", e);
         }
         if (readers.isEmpty()) {
             throw new BackupException(identityFile + " contains no age private key (AGE-SECRET-KEY-1...)");

@@ -32,6 +32,7 @@ import org.kvorum.command.Envelope;
 import org.kvorum.command.PutRequest;
 import org.kvorum.env.sim.SimEnvironment;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.itests.support.SavedTexts;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 
@@ -234,5 +235,18 @@ final class ChunkTest {
             assertThatThrownBy(() -> Chunk.read(catalog, TIMELINE, name, noKeys))
                     .hasMessageMatching(".*too (large|many).*");
         }
+    }
+
+    @Test
+    void noFormOfTheIdentityFileIsMisread() throws Exception {
+        var pair = newKey();
+        var keys = new EncryptionKeys(List.of(pair.getPublic().toString()), IDENTITY.toString(), environment.disk());
+        var text = "# é\n" + new String(pair.getPrivate().getEncoded(), StandardCharsets.US_ASCII) + "\n";
+
+        SavedTexts.check(IDENTITY.toString(), text, content -> {
+            environment.disk().setContent(IDENTITY, content);
+            keys.checkIdentity();
+            return true;
+        });
     }
 }

@@ -64,7 +64,8 @@ public final class JwtTokenProvider implements TokenProvider {
                     context.clock());
             return new JwtTokens(files, GoDuration.parse(options.getOrDefault(TTL, "5m")), context);
         } catch (IOException e) {
-            throw new IllegalArgumentException("--auth-token=jwt: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "--auth-token=jwt: " + e.getMessage() + " (" + (privateFile + " " + publicFile).strip() + ")", e);
         }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.kvorum.text.FileFailure;
+import org.kvorum.text.TextFiles;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -43,6 +45,7 @@ final class ConfigurationFiles {
     private final String pattern;
     private Map<File, String> stamps = Map.of();
     private Map<File, String> listed = Map.of();
+    private final Map<File, String> checked = new HashMap<>();
     private boolean unreadable;
 
     ConfigurationFiles(Path directory, String pattern) {
@@ -61,6 +64,9 @@ final class ConfigurationFiles {
                     found.put(file, file.lastModified() + "/" + file.length());
                     reading = path;
                     requireValid(path);
+                    if (!Objects.equals(found.get(file), checked.put(file, found.get(file)))) {
+                        warnIfMisread(path);
+                    }
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
@@ -93,6 +99,34 @@ final class ConfigurationFiles {
             LOG.atDebug().addKeyValue("file", file).log("a configuration file was deleted meanwhile");
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage() + " Write a backslash twice.", e);
+        }
+    }
+
+    private static void warnIfMisread(Path file) {
+        try {
+            requireClean(file.toString(), Files.readAllBytes(file));
+        } catch (NoSuchFileException e) {
+            LOG.atDebug().addKeyValue("file", file).log("a configuration file was deleted meanwhile");
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("error", e.getMessage()).log("a configuration file may be misread");
+        }
+    }
+
+    /** File Install passes on what editors add. Only the bundle for the files of members removes it. */
+    static void requireClean(String file, byte[] content) throws IOException {
+        var lines = TextFiles.decode(file, content).lines().toList();
+        if (Path.of(file).getFileName().toString().startsWith(StoredSettings.FACTORY_PID)) {
+            return;
+        }
+        if (content.length > 2 && content[0] == (byte) 0xEF && content[1] == (byte) 0xBB) {
+            throw new IOException(
+                    file + ": line 1 begins with a byte order mark, which becomes a part of the first key");
+        }
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).matches("\\s*+[^#!].*[ \\t]")) {
+                throw new IOException(
+                        file + ": line " + (i + 1) + " ends with a space, which becomes a part of its value");
+            }
         }
     }
 
