@@ -421,12 +421,18 @@
                 </manifestclasspath>
                 <jar destfile="${kvorum.home}/lib/kvorum.jar" whenmanifestonly="create" modificationtime="${project.build.outputTimestamp}">
                   <manifest>
-                    <attribute name="Main-Class" value="org.kvorum.launcher.Main"/>
+                    <attribute name="Main-Class" value="org.kvorum.launcher.Start"/>
                     <attribute name="Class-Path" value="${kvorum.classes}"/>
                     <attribute name="Add-Opens" value="java.base/java.lang"/>
                     <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>
+                <!-- for lib/java.sh, which cannot read the manifest -->
+                <pathconvert property="kvorum.jars" pathsep=" " dirsep="/">
+                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar"/>
+                  <regexpmapper from="([^/]+/[^/]+)$" to="\1" handledirsep="true"/>
+                </pathconvert>
+                <echo file="${kvorum.home}/lib/jars" message="${kvorum.jars}${line.separator}"/>
                 <!-- the client: its own jars, and those of the member's jars that it needs -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>

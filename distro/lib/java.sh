@@ -9,10 +9,25 @@ wrapper=
 { true 3>&1; } 2>/dev/null || exec >/dev/null
 true 3>&2 || exec 2>/dev/null
 
+# A script that starts this command with & makes it ignore SIGINT. etcd and etcdctl handle SIGINT anyway.
+grep -qs '^SigIgn:.*[2367abef]$' /proc/$$/status && env --default-signal=INT true 2>/dev/null &&
+    wrapper='env --default-signal=INT'
+
 . "$home/lib/jdk.sh"
 
-# The AOT caches are part of the installation, and as trusted as its jars. Only lib/create-caches.sh writes them.
+# The manifests in lib list the jars of the build. If one has been replaced under another name, the class path needs
+# those that are there now, and the caches are those of another build.
 read -r build <"$home/lib/build"
+missing_jars='' present_jars='' jars=''
+read -r jars 2>/dev/null <"$home/lib/jars"
+for jar in $jars; do [ -e "$home/$jar" ] || missing_jars="$missing_jars $jar"; done
+if [ -n "$missing_jars" ]; then
+    for jar in "$home"/bundle/*.jar "$home"/platform/*.jar; do present_jars=$present_jars:$jar; done
+    checksum=$(cd "$home" && echo bundle/*.jar platform/*.jar | cksum)
+    build=$build.${checksum%% *}
+fi
+
+# The AOT caches are part of the installation, and as trusted as its jars. Only lib/create-caches.sh writes them.
 cache_key=$build-$java_release
 caches=$home/lib/cache/$cache_key
 allows_cache() { # with these options, the JVM would ignore an AOT cache, or refuse to start
@@ -45,6 +60,22 @@ find_memory() {
 exec_java() {
     program=$1 cache=$2 jvm=@$home/lib/jvm
     shift 2
+    [ -z "$present_jars" ] || {
+        state=options
+        for argument; do
+            shift
+            case $state,$argument in
+            options,-jar) state=jar && continue ;;
+            jar,*/kvorumctl.jar)
+                set -- "$@" -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider \
+                    -cp "$argument$present_jars" org.kvorum.ctl.CtlMain ;;
+            jar,*)
+                set -- "$@" --add-opens=java.base/java.lang=ALL-UNNAMED -cp "$argument$present_jars" org.kvorum.launcher.Start ;;
+            *) set -- "$@" "$argument" && continue ;;
+            esac
+            state=arguments
+        done
+    }
     # shellcheck disable=SC2086 # options are words
     set -- $KVORUM_JAVA_OPTS "-Dkvorum.home=$home" "$@"
     [ "$program" != kvorum ] || [ -z "$cache" ] || set -- "$jvm/kvorum-aot.options" "$@"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli;
 
+import java.io.IOException;
 import java.io.Serial;
 
 /** Ends a command with an error: the text is printed as {@code Error: text}, and the exit code is that of etcdctl. */
@@ -19,6 +20,9 @@ public final class CommandFailure extends RuntimeException {
     public static final int IO = 6;
     /** Invalid arguments. Their errors are printed with the usage of the command. */
     public static final int BAD_ARGUMENTS = 128;
+
+    /** The status that a shell reports for SIGPIPE, by which etcdctl ends. */
+    private static final int BROKEN_PIPE = 141;
 
     @Serial
     private static final long serialVersionUID = 1;
@@ -44,5 +48,12 @@ public final class CommandFailure extends RuntimeException {
     /** Returns the text. */
     public String text() {
         return String.valueOf(getMessage());
+    }
+
+    /** Returns the failure to write the output. It is silent if a reader such as {@code head} has all that it wants. */
+    public static CommandFailure ofOutput(IOException cause) {
+        return "Broken pipe".equals(cause.getMessage())
+                ? new CommandFailure(BROKEN_PIPE, "")
+                : new CommandFailure(IO, "cannot write the output: " + cause.getMessage());
     }
 }

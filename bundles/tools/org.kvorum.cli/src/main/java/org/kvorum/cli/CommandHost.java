@@ -54,7 +54,7 @@ public interface CommandHost {
     /** Gets each reply that a command has printed. */
     default void shown(Reply reply) {}
 
-    /** Asks for a password at the terminal without echo; empty if there is no terminal. */
+    /** Asks for a password without echo; empty if there is no input. */
     default Optional<String> askPassword(String prompt) {
         return Optional.empty();
     }

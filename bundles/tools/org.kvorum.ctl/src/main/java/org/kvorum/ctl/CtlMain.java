@@ -45,7 +45,7 @@ public final class CtlMain {
 
     static int run(List<String> words, StandardStreams streams, Map<String, String> variables, Exit exit)
             throws IOException {
-        var host = new ProcessHost(variables);
+        var host = new ProcessHost(variables, streams);
         return Commands.ofExecutable("kvorumctl")
                 .run(typed(words), new Execution(new FlagConnector(host, streams), streams, host, exit.stop()));
     }

@@ -51,7 +51,7 @@ record FlagConnector(CommandHost host, StandardStreams streams) implements Conne
         String password = host.askPassword("Password: ")
                 .orElseThrow(() -> new CommandFailure(
                         CommandFailure.ERROR,
-                        "no terminal to prompt for the password: use --password, or --user NAME:PASSWORD"));
+                        "cannot read the password from standard input: use --password, or --user NAME:PASSWORD"));
         return new Credentials(user, password, "");
     }
 

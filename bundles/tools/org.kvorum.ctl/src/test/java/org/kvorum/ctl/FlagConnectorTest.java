@@ -112,7 +112,7 @@ final class FlagConnectorTest {
         var values = new WordReader(GlobalFlags.ofExecutable()).read(words).values();
         var streams = new StandardStreams(
                 InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
-        try (var connections = new FlagConnector(new ProcessHost(Map.of()), streams).connect(values)) {
+        try (var connections = new FlagConnector(new ProcessHost(Map.of(), streams), streams).connect(values)) {
             return connections.page(endpoint, "/metrics").body();
         }
     }

@@ -38,8 +38,9 @@ import org.osgi.framework.BundleException;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry point. The start script sets {@code kvorum.home} and {@code kvorum.cache}, or {@code kvorum.proxy} or
- * {@code kvorum.utl}: those executables have the same class path, so that they can use the same AOT cache.
+ * Starts a member or another program. The start script sets {@code kvorum.home} and {@code kvorum.cache}, or
+ * {@code kvorum.proxy} or {@code kvorum.utl}: those executables have the same class path, so that they can use the same
+ * AOT cache.
  */
 public final class Main {
     private static final int REFUSED = 1;
@@ -52,7 +53,7 @@ public final class Main {
     private Main() {}
 
     /** Runs until the process exits. */
-    public static void main(String[] args) throws InterruptedException, IOException, ReflectiveOperationException {
+    static void main(String[] args) throws InterruptedException, IOException, ReflectiveOperationException {
         // allows the bundles to change the global state of the JVM
         System.setProperty("kvorum.standalone", "true");
         if (Boolean.getBoolean("kvorum.utl")) {

@@ -74,7 +74,7 @@ class ScriptTest {
         }
         var manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, "org.kvorum.launcher.Main");
+        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, "org.kvorum.launcher.Start");
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, String.join(" ", classes));
         new JarOutputStream(Files.newOutputStream(home.resolve("lib/kvorum.jar")), manifest).close();
     }

@@ -31,6 +31,7 @@ public enum Program {
     JQ("jq"),
     /** Also needs a kernel that allows {@link #ISOLATION} for this user. */
     NAMESPACES("unshare", "ip"),
+    NGHTTP2("nghttpx", "nghttpd"),
     NSS_TOOLS("certutil", "pk12util"),
     OPENSSL("openssl"),
     PERL("perl"),

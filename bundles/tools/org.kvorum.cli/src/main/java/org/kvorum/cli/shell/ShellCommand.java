@@ -69,7 +69,10 @@ public final class ShellCommand {
             var input = new BufferedInputStream(streams.input());
             var shell = new SocketShell(
                     socket,
-                    new ShellUser(new StandardStreams(input, streams.output(), streams.errors()), host::askPassword));
+                    new ShellUser(
+                            new StandardStreams(input, streams.output(), streams.errors()),
+                            // the lines of a script are no passwords
+                            single ? host::askPassword : _ -> Optional.empty()));
             int code = single
                     ? shell.execute(call.values().text("command"), host.isTerminal() ? columns() : 0)
                     : script(shell, input);
@@ -78,9 +81,7 @@ public final class ShellCommand {
             }
             return Math.max(0, code);
         } catch (SocketShell.OutputException e) {
-            // a reader such as head has all that it wants
-            var reason = String.valueOf(e.getMessage());
-            throw new CommandFailure(CommandFailure.IO, reason.equals("Broken pipe") ? "" : reason);
+            throw CommandFailure.ofOutput(e);
         } catch (IOException e) {
             throw new CommandFailure(
                     CommandFailure.BAD_CONNECTION,

@@ -55,7 +55,7 @@ public final class BufferedOutput {
             stream.flush();
         } catch (IOException failure) {
             pending.reset();
-            throw new CommandFailure(CommandFailure.IO, "cannot write the output: " + failure.getMessage());
+            throw CommandFailure.ofOutput(failure);
         }
     }
 }

@@ -56,7 +56,7 @@ public final class CommandRun {
         output = new OutputStream() {
             @Override
             public void write(int b) throws IOException {
-                throw new IOException("Broken pipe");
+                throw new IOException("No space left on device");
             }
         };
         return this;

@@ -156,16 +156,16 @@ final class CacheSlot implements AutoCloseable {
         return Files.createDirectory(scratch);
     }
 
-    /** Returns whether all bundles are installed in this slot, from this directory: their locations contain it. */
-    boolean complete(Path home) throws IOException {
+    /** Returns whether all bundles are installed in this slot, from the jars with this {@link Distribution#stamp}. */
+    boolean complete(String stamp) throws IOException {
         var marker = directory.resolve(COMPLETE);
         return Files.exists(marker)
-                && Arrays.equals(Files.readAllBytes(marker), home.toString().getBytes(StandardCharsets.UTF_8));
+                && Arrays.equals(Files.readAllBytes(marker), stamp.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Records that all bundles of the distribution in this directory are installed. */
-    void markComplete(Path home) throws IOException {
-        Files.writeString(directory.resolve(COMPLETE), home.toString());
+    /** Records that all bundles of a distribution are installed. */
+    void markComplete(String stamp) throws IOException {
+        Files.writeString(directory.resolve(COMPLETE), stamp);
     }
 
     /** Records that the slot no longer matches the distribution, so that the next start installs all bundles again. */

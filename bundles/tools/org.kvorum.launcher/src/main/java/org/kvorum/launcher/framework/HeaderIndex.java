@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.zip.ZipException;
 import org.kvorum.text.PortableFiles;
@@ -59,12 +61,14 @@ final class HeaderIndex {
     /**
      * Reads the index file, or creates the index from the source. A file that is corrupt or cannot be written only
      * costs time.
+     *
+     * @param stamp identifies the jars; a file that was written for others is replaced
      */
-    static HeaderIndex of(Source source, Path cache) throws IOException {
+    static HeaderIndex of(Source source, String stamp, Path cache) throws IOException {
         var file = cache.resolve(FILE);
         if (Files.isReadable(file)) {
             try {
-                return new HeaderIndex(read(file));
+                return new HeaderIndex(read(file, stamp));
             } catch (IOException e) {
                 // after a power failure the file may be incomplete
                 LOG.atDebug().setCause(e).log("rebuilding the header index");
@@ -76,7 +80,7 @@ final class HeaderIndex {
         }
         if (Files.isWritable(cache)) {
             try {
-                keep(made, cache);
+                keep(made, stamp, cache);
             } catch (IOException e) {
                 LOG.atDebug().setCause(e).log("cannot write the header index");
             }
@@ -84,11 +88,11 @@ final class HeaderIndex {
         return new HeaderIndex(made);
     }
 
-    private static void keep(Map<String, Map<String, String>> made, Path cache) throws IOException {
+    private static void keep(Map<String, Map<String, String>> made, String stamp, Path cache) throws IOException {
         // other processes may start at the same time, so rename a complete file
         var temporary = Files.createTempFile(cache, FILE, "");
         try {
-            write(temporary, made);
+            write(temporary, stamp, made);
             PortableFiles.rename(temporary, cache.resolve(FILE));
         } finally {
             Files.deleteIfExists(temporary);
@@ -108,13 +112,14 @@ final class HeaderIndex {
         try {
             return new JarFile(jar.toFile(), false);
         } catch (ZipException | EOFException e) {
-            throw new IOException(jar + " is corrupt; install Kvorum again", e);
+            throw new IOException(jar + " is corrupt; replace it, or install Kvorum again", e);
         }
     }
 
-    private static Map<String, String> headers(Path path) throws IOException {
+    static Map<String, String> headers(Path path) throws IOException {
         try (var jar = open(path)) {
-            var attributes = jar.getManifest().getMainAttributes();
+            var attributes = Objects.requireNonNullElseGet(jar.getManifest(), Manifest::new)
+                    .getMainAttributes();
             var headers = new LinkedHashMap<String, String>();
             for (var name : NAMES) {
                 var value = attributes.getValue(name);
@@ -126,9 +131,12 @@ final class HeaderIndex {
         }
     }
 
-    private static Map<String, Map<String, String>> read(Path file) throws IOException {
+    private static Map<String, Map<String, String>> read(Path file, String stamp) throws IOException {
         var all = new LinkedHashMap<String, Map<String, String>>();
         try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), 1 << 16))) {
+            if (!readLong(in).equals(stamp)) {
+                throw new IOException("the jars have changed");
+            }
             for (int jars = in.readInt(); jars > 0; jars--) {
                 var headers = new LinkedHashMap<String, String>();
                 all.put(in.readUTF(), headers);
@@ -140,8 +148,9 @@ final class HeaderIndex {
         return all;
     }
 
-    private static void write(Path file, Map<String, Map<String, String>> all) throws IOException {
+    private static void write(Path file, String stamp, Map<String, Map<String, String>> all) throws IOException {
         try (var out = new DataOutputStream(Files.newOutputStream(file))) {
+            writeLong(out, stamp);
             out.writeInt(all.size());
             for (var jar : all.entrySet()) {
                 out.writeUTF(jar.getKey());

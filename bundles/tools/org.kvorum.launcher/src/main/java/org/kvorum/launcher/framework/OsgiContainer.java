@@ -56,6 +56,7 @@ public final class OsgiContainer {
     private static final long FULL_COLLECTION_BYTES_MAX = 48 << 20;
 
     private final Distribution distribution;
+    private final String stamp;
     private final Plugins plugins;
     private final Platform platform;
     private final Path cache;
@@ -88,12 +89,22 @@ public final class OsgiContainer {
             Path cache,
             boolean isolated,
             MemberSettings config,
-            LifecycleListener listener) {
-        this.distribution = distribution;
+            LifecycleListener listener)
+            throws IOException {
+        var superseded = distribution.superseded();
+        if (!superseded.isEmpty()) {
+            LOG.atWarn()
+                    .addKeyValue("jars", superseded)
+                    .log("ignoring the older versions of bundles; delete them, because startup is slower, and"
+                            + " kvorumctl and kvorumutl may still use them");
+        }
+        this.distribution = distribution.without(superseded);
+        this.stamp = this.distribution.stamp();
         this.plugins = plugins;
-        this.platform = new Platform(distribution, config, plugins.trust());
+        this.platform = new Platform(this.distribution, config, plugins.trust());
         this.cache = cache;
-        this.isolated = isolated;
+        // The class path may have the older classes.
+        this.isolated = isolated || !superseded.isEmpty();
         this.config = config;
         this.listener = listener;
     }
@@ -326,7 +337,7 @@ public final class OsgiContainer {
     }
 
     private FlatConnector connector() throws IOException {
-        return new FlatConnector(distribution.all(), HeaderIndex.of(distribution::built, cache));
+        return new FlatConnector(distribution.all(), HeaderIndex.of(distribution::onClassPath, stamp, cache));
     }
 
     private Map<String, String> settings(CacheSlot slot, Path scratch) throws IOException {
@@ -339,7 +350,7 @@ public final class OsgiContainer {
         }
         settings.put("kvorum.platform", platformJars.toString());
         settings.put(Constants.FRAMEWORK_STORAGE, slot.storage().toString());
-        if (!slot.complete(distribution.home())) {
+        if (!slot.complete(stamp)) {
             slot.invalidate();
             settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         }
@@ -360,10 +371,14 @@ public final class OsgiContainer {
             bundles.add(context.installBundle(location(jar, connector)));
         }
         for (var jar : distribution.bundles()) {
+            if (connector == null) {
+                // The framework's error would not name a corrupt jar.
+                HeaderIndex.open(jar).close();
+            }
             bundles.add(context.installBundle(location(jar, connector)));
         }
-        if (!slot.complete(distribution.home()) && !backsUp()) {
-            slot.markComplete(distribution.home());
+        if (!slot.complete(stamp) && !backsUp()) {
+            slot.markComplete(stamp);
         }
         return bundles;
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.support.trust.TrustedPaths;
 
 class CacheSlotTest {
-    private static final Path HOME = Path.of("/opt/kvorum");
+    private static final String HOME = "/opt/kvorum";
 
     @Test
     void aReleasedSlotIsReusedWithItsContent(@TempDir Path cache) throws IOException {
@@ -24,7 +24,7 @@ class CacheSlotTest {
         try (var again = CacheSlot.acquire(cache)) {
             assertThat(again.storage()).isEqualTo(storage);
             assertThat(again.complete(HOME)).isTrue();
-            assertThat(again.complete(Path.of("/opt/moved"))).isFalse();
+            assertThat(again.complete("/opt/moved")).isFalse();
             again.invalidate();
         }
         try (var fresh = CacheSlot.acquire(cache)) {

@@ -23,8 +23,8 @@ class DistributionTest {
         var dropped = jar(home.resolve("bundle/dropped.jar"), "");
 
         var distribution = Distribution.in(home);
-        var connector =
-                new FlatConnector(distribution.bundles(), HeaderIndex.of(distribution::built, home.resolve("cache")));
+        var connector = new FlatConnector(
+                distribution.bundles(), HeaderIndex.of(distribution::onClassPath, "", home.resolve("cache")));
 
         assertThat(distribution.bundles()).hasSize(2);
         assertThat(connector.location(home.resolve("bundle/built.jar"))).isEqualTo("kvorum:built.jar");
@@ -46,7 +46,7 @@ class DistributionTest {
     @Test
     void aTruncatedJarIsNamedWithAndWithoutTheIndex(@TempDir Path home) throws IOException {
         var jars = List.of(jar(home.resolve("bundle/built.jar"), ""));
-        var index = HeaderIndex.of(() -> jars, home.resolve("cache"));
+        var index = HeaderIndex.of(() -> jars, "", home.resolve("cache"));
         var intact = Files.readAllBytes(jars.get(0));
         for (int length = 0; length < intact.length; length++) {
             Files.write(jars.get(0), Arrays.copyOf(intact, length));
@@ -55,7 +55,7 @@ class DistributionTest {
                     .isThrownBy(() -> new FlatConnector(jars, index))
                     .withMessageContaining(message);
             assertThatIOException()
-                    .isThrownBy(() -> HeaderIndex.of(() -> jars, home.resolve("cache")))
+                    .isThrownBy(() -> HeaderIndex.of(() -> jars, "", home.resolve("cache")))
                     .withMessageContaining(message);
         }
     }

@@ -57,7 +57,7 @@ class FlatConnectorTest {
         for (var name : NAMES) {
             jars.add(copied(name));
         }
-        connector = new FlatConnector(jars, HeaderIndex.of(() -> jars, directory));
+        connector = new FlatConnector(jars, HeaderIndex.of(() -> jars, "", directory));
         framework = start();
     }
 
@@ -135,7 +135,7 @@ class FlatConnectorTest {
         bundle().uninstall();
         stop();
         var jars = NAMES.stream().map(this::jar).toList();
-        connector = new FlatConnector(jars, HeaderIndex.of(() -> jars, directory));
+        connector = new FlatConnector(jars, HeaderIndex.of(() -> jars, "", directory));
         Files.move(newer(), jar(UPDATED), StandardCopyOption.REPLACE_EXISTING);
         framework = start();
         assertThat(bundle().getVersion()).isEqualTo(before);

@@ -20,9 +20,9 @@ class HeaderIndexTest {
         var exports = "a.b;uses:=\"c.d,e.f\";version=\"1.0\"," + "x.y;version=\"1\",".repeat(4_000) + "z;uses:=q";
         var jar = jar(directory.resolve("one.jar"), exports);
 
-        var made = HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar");
+        var made = HeaderIndex.of(() -> List.of(jar), "", directory).headers("one.jar");
         Files.delete(jar);
-        var read = HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar");
+        var read = HeaderIndex.of(() -> List.of(jar), "", directory).headers("one.jar");
 
         assertThat(made).isEqualTo(read).containsOnlyKeys("Bundle-SymbolicName", "Export-Package");
         assertThat(read.get("Export-Package"))
@@ -33,14 +33,14 @@ class HeaderIndexTest {
     @Test
     void aTruncatedFileIsCreatedAgain(@TempDir Path directory) throws IOException {
         var jar = jar(directory.resolve("one.jar"), "a");
-        var made = HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar");
+        var made = HeaderIndex.of(() -> List.of(jar), "", directory).headers("one.jar");
         var file = directory.resolve("headers");
         var whole = Files.readAllBytes(file);
 
         for (int length : new int[] {0, 1, whole.length - 1}) {
             Files.write(file, Arrays.copyOf(whole, length));
 
-            assertThat(HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar"))
+            assertThat(HeaderIndex.of(() -> List.of(jar), "", directory).headers("one.jar"))
                     .isEqualTo(made);
             assertThat(Files.readAllBytes(file)).isEqualTo(whole);
         }
@@ -50,7 +50,7 @@ class HeaderIndexTest {
     void aReadOnlyDirectoryIsNoError(@TempDir Path directory) throws IOException {
         var jar = jar(directory.resolve("one.jar"), "a");
 
-        assertThat(HeaderIndex.of(() -> List.of(jar), directory.resolve("missing"))
+        assertThat(HeaderIndex.of(() -> List.of(jar), "", directory.resolve("missing"))
                         .headers("one.jar"))
                 .containsEntry("Export-Package", "a");
     }
@@ -61,7 +61,8 @@ class HeaderIndexTest {
         var cache = Files.createDirectory(directory.resolve("cache"));
         Files.createFile(Files.createDirectory(cache.resolve("headers")).resolve("in the way"));
 
-        assertThat(HeaderIndex.of(() -> List.of(jar), cache).headers("one.jar")).containsEntry("Export-Package", "a");
+        assertThat(HeaderIndex.of(() -> List.of(jar), "", cache).headers("one.jar"))
+                .containsEntry("Export-Package", "a");
 
         assertThat(cache).isDirectoryContaining("glob:**headers").isDirectoryNotContaining("glob:**headers?*");
     }

@@ -61,7 +61,7 @@ final class UserAdd implements CommandHandler {
         CommandHost host = call.execution().host();
         return host.askPassword(prompt)
                 .orElseThrow(() -> CommandFailure.badArguments(
-                        "no terminal to prompt for the password: use NAME:PASSWORD, or --interactive=false to read"
+                        "cannot prompt for the password: use NAME:PASSWORD, or --interactive=false to read"
                                 + " standard input"));
     }
 }

@@ -179,8 +179,9 @@ public final class MakeMirrorCommand implements CommandHandler {
         return call.execution()
                 .host()
                 .askPassword("Destination Password: ")
-                .orElseThrow(() -> new CommandFailure(
-                        CommandFailure.ERROR,
-                        "no terminal to prompt for the password: use --dest-password, or --dest-user NAME:PASSWORD"));
+                .orElseThrow(
+                        () -> new CommandFailure(
+                                CommandFailure.ERROR,
+                                "cannot read the password from standard input: use --dest-password, or --dest-user NAME:PASSWORD"));
     }
 }

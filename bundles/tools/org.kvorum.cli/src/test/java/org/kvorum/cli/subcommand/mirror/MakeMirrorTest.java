@@ -233,7 +233,7 @@ class MakeMirrorTest {
         var run = new CommandRun(source.endpoint(), "--prefix", "mute/", destination.endpoint()).mute();
         assertThat(run.run(MakeMirrorCommand.command(), new MakeMirrorCommand(Duration.ofMillis(1))))
                 .isEqualTo(CommandFailure.IO);
-        assertThat(run.errors()).isEqualTo("Error: cannot write the output: Broken pipe\n");
+        assertThat(run.errors()).isEqualTo("Error: cannot write the output: No space left on device\n");
     }
 
     @Test
