@@ -441,7 +441,7 @@
                 <path id="ctl.classes">
                   <fileset dir="${kvorum.home}" includes="lib/ctl/*.jar"/>
                   <fileset dir="${kvorum.home}/platform" includes="jline-*"/>
-                  <fileset dir="${kvorum.home}/bundle" includes="gson-*,org.kvorum.api-*,org.kvorum.api.client-*,org.kvorum.concurrent-*,org.kvorum.settings-*,org.kvorum.spi-*,org.kvorum.support-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
+                  <fileset dir="${kvorum.home}/bundle" includes="gson-*,org.kvorum.api-*,org.kvorum.api.client-*,org.kvorum.concurrent-*,org.kvorum.settings-*,org.kvorum.spi-*,org.kvorum.support-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.discovery.dns-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
                 </path>
                 <manifestclasspath property="ctl.classes" jarfile="${kvorum.home}/lib/kvorumctl.jar">
                   <classpath refid="ctl.classes"/>

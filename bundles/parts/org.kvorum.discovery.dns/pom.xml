@@ -29,10 +29,11 @@
       <artifactId>org.kvorum.env.sim</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- inside the bundle -->
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

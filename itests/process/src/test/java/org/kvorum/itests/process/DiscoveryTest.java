@@ -13,14 +13,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.process.backup.Utl;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
+import org.kvorum.itests.support.ShortLived;
 import org.kvorum.itests.support.SrvServer;
 
 /** Three members find each other without knowing their addresses. */
@@ -82,6 +85,39 @@ class DiscoveryTest {
             seats.stream().skip(1).forEach(seat -> seat.process().spawn());
             assertCluster();
         }
+    }
+
+    /** The server gives three records to a query without EDNS. */
+    @Test
+    void aMemberAndKvorumctlFindAllRecordsAtTheSystemsNameServer() throws Exception {
+        try (var peers = new SrvServer("_etcd-server._tcp.example.org");
+                var clients = new SrvServer("_etcd-client._tcp.example.org")) {
+            var seat = seat("a", List.of("--discovery-srv", "example.org"));
+            peers.add(seat.peerPort());
+            for (int port : FreePorts.of(4)) {
+                peers.add(port);
+                clients.add(port);
+            }
+            seat.process().setVariables(usingNameServer(peers));
+            seat.process().spawn();
+            seat.process().awaitLine(",3=http://localhost:", TIMEOUT);
+
+            var output = Utl.run(
+                            "kvorumctl",
+                            usingNameServer(clients),
+                            List.of("--discovery-srv=example.org", "--insecure-discovery=false", "get", "k"))
+                    .failure();
+            assertThat(output.lines())
+                    .filteredOn(line -> line.startsWith("ignored http://"))
+                    .hasSize(4);
+        }
+    }
+
+    /** These properties of dnsjava take the place of {@code /etc/resolv.conf}. */
+    private static Map<String, String> usingNameServer(SrvServer server) {
+        return Map.of(
+                "KVORUM_JAVA_OPTS",
+                ShortLived.JAVA_OPTIONS + " -Ddns.server=" + server.address() + " -Ddns.search=example.org");
     }
 
     @Test

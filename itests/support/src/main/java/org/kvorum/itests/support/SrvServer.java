@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -21,7 +22,6 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
-import org.xbill.DNS.Type;
 
 /** A DNS server for one service, on a loopback port. */
 public final class SrvServer implements AutoCloseable {
@@ -57,6 +57,11 @@ public final class SrvServer implements AutoCloseable {
         records.add(new SRVRecord(service, DClass.IN, 60, 0, 0, port, Name.fromConstantString("localhost.")));
     }
 
+    /** Gives the name of the service itself the loopback address. */
+    public void addLoopback() {
+        records.add(new ARecord(service, DClass.IN, 60, InetAddress.getLoopbackAddress()));
+    }
+
     private void serve() {
         var buffer = new byte[512];
         while (!socket.isClosed()) {
@@ -81,8 +86,12 @@ public final class SrvServer implements AutoCloseable {
         response.addRecord(request, Section.QUESTION);
         if (!request.getName().equals(service)) {
             response.getHeader().setRcode(Rcode.NXDOMAIN);
-        } else if (request.getType() == Type.SRV) {
-            records.forEach(record -> response.addRecord(record, Section.ANSWER));
+        } else {
+            // Consul's documentation, dns_config: three records without EDNS, and no TC flag
+            records.stream()
+                    .filter(record -> record.getType() == request.getType())
+                    .limit(query.getOPT() == null ? 3 : Long.MAX_VALUE)
+                    .forEach(record -> response.addRecord(record, Section.ANSWER));
         }
         return response;
     }

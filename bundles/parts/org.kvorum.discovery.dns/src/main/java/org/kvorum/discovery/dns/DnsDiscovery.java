@@ -31,9 +31,13 @@ public final class DnsDiscovery implements Discovery {
         }
     }
 
-    private static NameServer names(String server) {
+    private static SrvSearch.Clients names(String server) {
+        if (server.isEmpty()) {
+            return DnsClient::ofSystem;
+        }
         try {
-            return server.isEmpty() ? NameServer.ofSystem() : NameServer.at(server);
+            var address = NameServer.addressOf(server);
+            return () -> DnsClient.at(address);
         } catch (IllegalArgumentException e) {
             throw new DiscoveryException("--discovery-dns-server " + e.getMessage());
         }

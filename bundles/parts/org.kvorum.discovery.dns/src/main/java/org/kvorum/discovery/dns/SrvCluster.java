@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.kvorum.client.dns.NameServer;
+import java.util.stream.Collectors;
 import org.kvorum.client.dns.SrvRecord;
 import org.kvorum.spi.discovery.DiscoveryException;
 import org.kvorum.spi.discovery.PeerUrl;
@@ -29,7 +30,7 @@ final class SrvCluster {
             .thenComparing(SrvRecord::target)
             .thenComparingInt(SrvRecord::port);
 
-    private final NameServer names;
+    private final DnsClient names;
     private final String name;
     private final List<String> peerUrls;
 
@@ -38,12 +39,13 @@ final class SrvCluster {
      *
      * @param peerUrls the advertised peer URLs, by which the member finds itself in the records
      */
-    SrvCluster(NameServer names, String name, List<String> peerUrls) {
+    SrvCluster(DnsClient names, String name, List<String> peerUrls) {
         this.names = names;
         this.name = name;
         this.peerUrls = peerUrls;
     }
 
+    /** A service, such as {@code _etcd-server._tcp}, and the scheme of its members. */
     private record Service(String scheme, String name) {}
 
     private record Endpoint(String scheme, String host, int port) {
@@ -76,19 +78,50 @@ final class SrvCluster {
         var own = ownUrls();
         var found = new LinkedHashSet<Endpoint>();
         var services = List.of(
-                new Service("https", "_etcd-server-ssl" + suffix + "._tcp." + domain),
-                new Service("http", "_etcd-server" + suffix + "._tcp." + domain));
-        for (var service : services) {
-            names.services(service.name()).stream()
-                    .filter(record -> !record.target().isEmpty())
-                    .sorted(ORDER)
-                    .forEach(record -> found.add(new Endpoint(service.scheme(), record.target(), record.port())));
-        }
+                new Service("https", "_etcd-server-ssl" + suffix + "._tcp"),
+                new Service("http", "_etcd-server" + suffix + "._tcp"));
+        records(services, domain)
+                .forEach((service, records) -> records.stream()
+                        .filter(record -> !record.target().isEmpty())
+                        .sorted(ORDER)
+                        .forEach(record -> found.add(new Endpoint(service.scheme(), record.target(), record.port()))));
         if (found.isEmpty()) {
             throw new IOException("no SRV records for "
-                    + String.join(" or ", services.stream().map(Service::name).toList()));
+                    + services.stream()
+                            .map(service -> service.name() + "." + domain)
+                            .collect(Collectors.joining(" or ")));
         }
         return named(found, own);
+    }
+
+    /**
+     * Returns the records of each service. A cluster may have both, so a failed lookup must not count as empty. But a
+     * failure in another search domain than that of the cluster does not matter.
+     */
+    private Map<Service, List<SrvRecord>> records(List<Service> services, String domain) throws IOException {
+        var records = new LinkedHashMap<Service, List<SrvRecord>>();
+        var failures = new LinkedHashMap<Service, IOException>();
+        var absoluteDomain = "";
+        for (var service : services) {
+            records.put(service, List.of());
+            try {
+                var found = names.services(service.name() + "." + domain);
+                records.put(service, found.records());
+                if (!found.records().isEmpty()) {
+                    absoluteDomain = found.name().substring(service.name().length());
+                }
+            } catch (IOException e) {
+                failures.put(service, e);
+            }
+        }
+        for (var failure : failures.entrySet()) {
+            if (absoluteDomain.isEmpty()) {
+                throw failure.getValue();
+            }
+            var service = failure.getKey();
+            records.put(service, names.services(service.name() + absoluteDomain).records());
+        }
+        return records;
     }
 
     private Map<Endpoint, Set<InetAddress>> ownUrls() throws IOException {

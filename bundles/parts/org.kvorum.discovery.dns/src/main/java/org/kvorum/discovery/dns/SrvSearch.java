@@ -4,7 +4,6 @@ package org.kvorum.discovery.dns;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.client.dns.NameServer;
 import org.kvorum.spi.discovery.DiscoveredCluster;
 import org.kvorum.spi.discovery.DiscoveryException;
 import org.kvorum.spi.discovery.DiscoveryRequest;
@@ -18,12 +17,17 @@ final class SrvSearch {
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
 
     private final DiscoveryRequest request;
-    private final NameServer names;
+    private final Clients names;
     private final CompletableFuture<DiscoveredCluster> result = new CompletableFuture<>();
     /** Owned by the loop. */
     private Duration pause = BACKOFF_MIN;
 
-    SrvSearch(DiscoveryRequest request, NameServer names) {
+    /** Creates the client for one attempt. */
+    interface Clients {
+        DnsClient create() throws IOException;
+    }
+
+    SrvSearch(DiscoveryRequest request, Clients names) {
         this.request = request;
         this.names = names;
     }
@@ -40,7 +44,7 @@ final class SrvSearch {
         var domain = request.flag("discovery-srv");
         var suffix = request.flag("discovery-srv-name");
         try {
-            var members = new SrvCluster(names, request.name(), request.peerUrls())
+            var members = new SrvCluster(names.create(), request.name(), request.peerUrls())
                     .find(domain, suffix.isEmpty() ? "" : "-" + suffix);
             LOG.atInfo()
                     .addKeyValue("discovery-srv", domain)

@@ -3,6 +3,7 @@ package org.kvorum.client.dns;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Hashtable;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -38,16 +40,24 @@ public final class NameServer {
     private final String url;
     private final boolean named;
     private final List<String> searchDomains;
+    private final @Nullable SrvResolver resolver;
 
-    private NameServer(String url, boolean named, List<String> searchDomains) {
+    private NameServer(String url, boolean named, List<String> searchDomains, @Nullable SrvResolver resolver) {
         this.url = url;
         this.named = named;
         this.searchDomains = List.copyOf(searchDomains);
+        this.resolver = resolver;
     }
 
-    /** Uses the system's name servers. A name without a trailing dot is also looked up in the search domains. */
+    /**
+     * Uses the system's name servers. A name without a trailing dot is also looked up in the search domains. Without an
+     * {@link SrvResolver}, the JDK's DNS client may return only some of the records of a name.
+     */
     public static NameServer ofSystem() {
-        return new NameServer("dns:", false, ResolverFile.searchDomains(Path.of("/etc/resolv.conf")));
+        var resolver = ServiceLoader.load(SrvResolver.class, NameServer.class.getClassLoader())
+                .findFirst()
+                .orElse(null);
+        return new NameServer("dns:", false, ResolverFile.searchDomains(Path.of("/etc/resolv.conf")), resolver);
     }
 
     /**
@@ -57,7 +67,17 @@ public final class NameServer {
      * @throws IllegalArgumentException if it has neither form
      */
     public static NameServer at(String server) {
-        return new NameServer("dns://" + parse(server), true, List.of());
+        return new NameServer("dns://" + parse(server), true, List.of(), null);
+    }
+
+    /**
+     * Returns the unresolved address of a name server.
+     *
+     * @throws IllegalArgumentException as for {@link #at}
+     */
+    public static InetSocketAddress addressOf(String server) {
+        var parsed = parse(server);
+        return InetSocketAddress.createUnresolved(parsed.host(), parsed.port());
     }
 
     static HostPort parse(String text) {
@@ -121,19 +141,30 @@ public final class NameServer {
      * @throws IOException if no server gave a response
      */
     public List<SrvRecord> services(String name) throws IOException {
-        var records = records(name, "SRV");
+        if (resolver != null) {
+            return resolver.services(name);
+        }
+        var candidates = new ArrayList<>(List.of(name));
         if (!name.endsWith(".")) {
-            for (var domain : searchDomains) {
-                if (records.isEmpty()) {
-                    records = records(name + "." + domain, "SRV");
+            searchDomains.forEach(domain -> candidates.add(name + "." + domain));
+        }
+        IOException failure = null;
+        for (var candidate : candidates) {
+            try {
+                var records = records(candidate, "SRV");
+                if (!records.isEmpty()) {
+                    return records.stream().map(SrvRecord::parse).toList();
                 }
+            } catch (IOException e) {
+                failure = e;
+            } catch (IllegalArgumentException e) {
+                throw new IOException("lookup of SRV " + name + " failed: " + e.getMessage(), e);
             }
         }
-        try {
-            return records.stream().map(SrvRecord::parse).toList();
-        } catch (IllegalArgumentException e) {
-            throw new IOException("lookup of SRV " + name + " failed: " + e.getMessage(), e);
+        if (failure != null) {
+            throw failure;
         }
+        return List.of();
     }
 
     /**
