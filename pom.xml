@@ -79,6 +79,7 @@
     <bcrypt.version>0.10.2</bcrypt.version>
     <zstd.version>1.6.0-3</zstd.version>
     <jagged.version>1.0.0</jagged.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <aws.version>2.61.10</aws.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <kotlin.version>2.5.0</kotlin.version>
@@ -144,7 +145,6 @@
     <pax.exam.version>4.14.0</pax.exam.version>
     <!-- The newest of which the build machines can download both artifacts. -->
     <pax.url.version>3.0.1</pax.url.version>
-    <dnsjava.version>3.7.1</dnsjava.version>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The build machines cannot download the executable jar of 4.4.0. -->
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -318,7 +318,45 @@
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
-        <artifactId>url-connection-client</artifactId>
+        <artifactId>sso</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>ssooidc</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
         <version>${aws.version}</version>
       </dependency>
       <dependency>

@@ -40,6 +40,8 @@ final class SimTarget {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    private long listings;
+
     /** The kinds of other clusters that use the target by mistake. */
     enum Guest {
         /** It has nothing to do with the backup, and must write nothing. */
@@ -181,6 +183,11 @@ final class SimTarget {
         return writers.keySet().stream().anyMatch(this::isWrittenNow);
     }
 
+    /** Returns how often objects were listed. */
+    long listings() {
+        return listings;
+    }
+
     /** Returns all objects by name; a test may change them. */
     Map<String, byte[]> objects() {
         return objects;
@@ -304,6 +311,7 @@ final class SimTarget {
         @Override
         public List<StoredObject> list(String directory, String after, int countMax) throws IOException {
             reach("kvorum-backup-log");
+            listings++;
             guest().ifPresent(guest -> listedByGuest(guest, directory));
             int start = directory.length() + 1;
             return objects.subMap(directory + "/" + after, false, directory + "0", false).entrySet().stream()

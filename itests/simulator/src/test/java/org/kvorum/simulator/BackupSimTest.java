@@ -146,6 +146,17 @@ final class BackupSimTest {
         assertThat(cluster.target().objects().keySet()).hasSize(before.size() + 2);
     }
 
+    /** The numbers in backup.md, which decide what an idle backup costs. */
+    @Test
+    void idleWriterLists36TimesAMinuteAndOtherMembers3Times() {
+        cluster = start(Mixture.backups());
+        put("k");
+        pass(200);
+        long before = cluster.target().listings();
+        pass(600);
+        assertThat((cluster.target().listings() - before) / 10).isBetween(33L, 36L + 2 * 3);
+    }
+
     @Test
     void timeAfterTheEndOfAStoppedBackupIsRefused() throws IOException {
         long saved = putAndWait("a");

@@ -21,7 +21,8 @@ public final class S3Target implements BackupTarget {
 
     @Override
     public ObjectStore open(String url, PluginContext context) {
-        var location = S3Location.parse(url, System.getenv());
-        return new LazyStore(location.toString(), () -> S3Objects.connect(location));
+        var variables = System.getenv();
+        var location = S3Location.parse(url, variables);
+        return new LazyStore(location.toString(), () -> S3Objects.connect(location, variables));
     }
 }

@@ -4,19 +4,15 @@ package org.kvorum.backup.s3;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
@@ -29,13 +25,10 @@ final class Upload extends OutputStream {
 
     private static final int FIRST_BYTES = 16 << 10;
 
-    /** Short, because a member that stops waits for it. */
-    private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(2);
-
-    private final S3Client client;
+    private final Bucket connection;
+    private final String name;
     private final String bucket;
     private final String key;
-    private final Function<RuntimeException, IOException> failure;
     private final List<CompletedPart> parts = new ArrayList<>();
     private byte[] buffer = new byte[FIRST_BYTES];
     private int size;
@@ -43,12 +36,13 @@ final class Upload extends OutputStream {
     /** The id of the multipart upload, from its beginning until it is complete. */
     private @Nullable String unfinished;
 
-    /** Creates the stream; {@code failure} explains an exception of the SDK. */
-    Upload(S3Client client, String bucket, String key, Function<RuntimeException, IOException> failure) {
-        this.client = client;
-        this.bucket = bucket;
-        this.key = key;
-        this.failure = failure;
+    private long totalBytes;
+
+    Upload(Bucket connection, String name) {
+        this.connection = connection;
+        this.name = name;
+        this.bucket = connection.location().bucket();
+        this.key = connection.location().prefix() + name;
     }
 
     @Override
@@ -60,7 +54,7 @@ final class Upload extends OutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         for (int done = 0; done < length; ) {
             if (size == PART_BYTES) {
-                send(this::sendPart);
+                sendPart();
             } else if (size == buffer.length) {
                 buffer = Arrays.copyOf(buffer, 2 * size);
             }
@@ -69,55 +63,91 @@ final class Upload extends OutputStream {
             size += count;
             done += count;
         }
+        totalBytes += length;
     }
 
     /** Sends the rest, and makes the object visible. */
     void finish() throws IOException {
-        if (unfinished == null) {
-            send(() -> client.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5()), body()));
-            return;
+        try {
+            if (unfinished == null) {
+                connection.call("write", name, s3 -> {
+                    var response =
+                            s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5()), body());
+                    return S3Errors.required(response.eTag(), "ETag");
+                });
+            } else {
+                complete();
+            }
+        } catch (IOException e) {
+            // After a lost response, the retry finds an object that it may not overwrite, or no upload any more.
+            if (!S3Errors.isRefusal(e) || !exists(e)) {
+                throw e;
+            }
         }
-        send(this::sendPart);
-        send(() -> client.completeMultipartUpload(
-                end -> end.bucket(bucket).key(key).uploadId(unfinished).multipartUpload(all -> all.parts(parts))));
+    }
+
+    private void complete() throws IOException {
+        sendPart();
+        connection.complete(name, s3 -> {
+            var response = s3.completeMultipartUpload(
+                    end -> end.bucket(bucket).key(key).uploadId(unfinished).multipartUpload(all -> all.parts(parts)));
+            return S3Errors.required(response.eTag() == null ? response.key() : response.eTag(), "ETag");
+        });
         unfinished = null;
+    }
+
+    /** A name never has two different contents, so the size is enough to recognize the object. */
+    private boolean exists(IOException refusal) {
+        try {
+            var object = connection.call(
+                    "read",
+                    name,
+                    s3 -> s3.headObject(head -> head.bucket(bucket).key(key)));
+            return object.eTag() != null && Objects.equals(object.contentLength(), totalBytes);
+        } catch (IOException e) {
+            refusal.addSuppressed(e);
+            return false;
+        }
     }
 
     /** Removes the parts of an upload that has failed. */
     void abortIfUnfinished() throws IOException {
-        if (unfinished != null) {
-            send(() -> client.abortMultipartUpload(abort -> abort.bucket(bucket)
-                    .key(key)
-                    .uploadId(unfinished)
-                    .overrideConfiguration(call -> call.apiCallTimeout(ABORT_TIMEOUT))));
+        if (unfinished == null) {
+            return;
+        }
+        try {
+            connection.cleanUp(
+                    name,
+                    s3 -> s3.abortMultipartUpload(
+                            abort -> abort.bucket(bucket).key(key).uploadId(unfinished)));
+        } catch (IOException e) {
+            if (!S3Errors.code(e).equals("NoSuchUpload")) {
+                throw e;
+            }
         }
     }
 
-    private void sendPart() {
+    private void sendPart() throws IOException {
         if (unfinished == null) {
-            unfinished = client.createMultipartUpload(
-                            begin -> begin.bucket(bucket).key(key))
-                    .uploadId();
+            unfinished = connection.call("write", name, s3 -> {
+                var response =
+                        s3.createMultipartUpload(begin -> begin.bucket(bucket).key(key));
+                return S3Errors.required(response.uploadId(), "UploadId");
+            });
         }
         int number = parts.size() + 1;
-        var response = client.uploadPart(
-                part -> part.bucket(bucket)
-                        .key(key)
-                        .uploadId(unfinished)
-                        .partNumber(number)
-                        .contentMD5(md5()),
-                body());
-        parts.add(
-                CompletedPart.builder().partNumber(number).eTag(response.eTag()).build());
+        var tag = connection.call("write", name, s3 -> {
+            var response = s3.uploadPart(
+                    part -> part.bucket(bucket)
+                            .key(key)
+                            .uploadId(unfinished)
+                            .partNumber(number)
+                            .contentMD5(md5()),
+                    body());
+            return S3Errors.required(response.eTag(), "ETag");
+        });
+        parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
         size = 0;
-    }
-
-    private void send(Runnable request) throws IOException {
-        try {
-            request.run();
-        } catch (SdkException | UncheckedIOException e) {
-            throw failure.apply(e);
-        }
     }
 
     /** Unlike the other ways to make a body, this one does not copy the buffer. */

@@ -24,6 +24,11 @@ final class Capture implements SnapshotContent {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final long STALL_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** A target may need minutes to assemble a larger object from its parts, after it has received the last one. */
+    private static final long ONE_PART_BYTES = 8 << 20;
+
+    private static final long ASSEMBLY_NANOS = Duration.ofMinutes(15).toNanos();
+
     /** A defragmentation fails after half a minute. */
     private static final long DEFRAGMENTATION_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -165,6 +170,7 @@ final class Capture implements SnapshotContent {
         int count = held().read(target);
         progressNanos = context.nanos();
         if (count < 0) {
+            progressNanos += ONE_PART_BYTES < held().sizeBytes() ? ASSEMBLY_NANOS : 0;
             release("the snapshot has already been read completely");
         }
         return count;
