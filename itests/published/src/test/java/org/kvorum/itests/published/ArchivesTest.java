@@ -164,6 +164,16 @@ final class ArchivesTest {
         assertThat(names(laidDown)).contains("./etc/kvorum/kvorum.env");
     }
 
+    /** systemd.unit(5): by default, the sixth start in ten seconds ends all restarts. The key belongs in [Unit]. */
+    @Test
+    void unitsNeverStopRestartingAMember() {
+        for (var unit : List.of("kvorum.service", "kvorum@.service")) {
+            assertThat(new String(contentOf(laidDown, "/usr/lib/systemd/system/" + unit), StandardCharsets.UTF_8))
+                    .containsSubsequence("[Unit]", "\nStartLimitIntervalSec=0\n", "[Service]", "\nRestart=on-failure\n")
+                    .contains("\nRestartSec=1\n", "\nTimeoutStartSec=infinity\n");
+        }
+    }
+
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "The units are for Linux.")
     void unitsRefuseDirectoriesThatSystemdDeletes() throws Exception {
