@@ -7,9 +7,9 @@ import java.lang.management.MemoryMXBean;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
 import org.kvorum.api.env.Disk;
 
@@ -93,7 +93,7 @@ final class ProcessMetrics {
                 () -> ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
         counter(
                 "jvm_threads_allocated_bytes_total",
-                "Total bytes of heap allocated by live threads, including garbage-collected memory.",
+                "Total bytes of heap allocated by all threads, including garbage-collected memory.",
                 ProcessMetrics::allocatedBytes);
         showAsGo(memory);
         for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -128,7 +128,7 @@ final class ProcessMetrics {
         }
         counter(
                 "go_memstats_alloc_bytes_total",
-                "Total bytes of heap allocated by live JVM threads.",
+                "Total bytes of heap allocated by the JVM.",
                 ProcessMetrics::allocatedBytes);
         gauge(
                 "go_memstats_heap_sys_bytes",
@@ -145,16 +145,23 @@ final class ProcessMetrics {
         metrics.gauge(name, help, List.of(), value);
     }
 
+    /** Keeps the last value when a file cannot be read: Prometheus takes any decrease for a restart. */
     private void counter(String name, String help, DoubleSupplier value) {
-        metrics.reading(name, help, "counter", List.of(), value);
+        var highest = new AtomicReference<>(Double.NaN);
+        metrics.reading(
+                name,
+                help,
+                "counter",
+                List.of(),
+                () -> highest.accumulateAndGet(
+                        value.getAsDouble(), (old, now) -> old.isNaN() || old < now ? now : old));
     }
 
     private static double allocatedBytes() {
         try {
             if (ManagementFactory.getThreadMXBean() instanceof com.sun.management.ThreadMXBean threads) {
-                return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
-                        .filter(bytes -> bytes > 0)
-                        .sum();
+                long bytes = threads.getTotalThreadAllocatedBytes();
+                return bytes < 0 ? Double.NaN : bytes;
             }
         } catch (NoClassDefFoundError e) {
             // The framework does not export the package.

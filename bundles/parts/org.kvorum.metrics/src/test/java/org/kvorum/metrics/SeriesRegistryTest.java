@@ -4,13 +4,23 @@ package org.kvorum.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
 
 final class SeriesRegistryTest {
@@ -102,6 +112,58 @@ final class SeriesRegistryTest {
     void showsTheProcessOnce() {
         assertThat(page()).contains("# TYPE process_resident_memory_bytes gauge");
         assertThat(page()).containsOnlyOnce("# TYPE jvm_memory_used_bytes gauge");
+    }
+
+    /** Prometheus, "Metric types": a counter only increases, or is reset at a restart. */
+    @Test
+    void noCounterFallsWhenAThreadEndsOrAFileIsUnreadable() throws InterruptedException {
+        var readable = new AtomicBoolean(true);
+        var file = proxy(DiskFile.class, (_, method, arguments) -> {
+            if (!method.getName().equals("read")) {
+                return null;
+            }
+            var text = "IpExt: InOctets OutOctets\nIpExt: 5 7\n(java) " + "9 ".repeat(30);
+            return (long) arguments[1] > 0
+                    ? -1
+                    : ((ByteBuffer) arguments[0])
+                            .put(text.getBytes(StandardCharsets.UTF_8))
+                            .position();
+        });
+        var disk = proxy(Disk.class, (_, method, _) -> {
+            if (!readable.get()) {
+                throw new IOException("Too many open files");
+            }
+            return method.getName().equals("list") ? List.of() : file;
+        });
+        var registry = new SeriesRegistry(proxy(Environment.class, (_, _, _) -> disk));
+        var before = new ConcurrentHashMap<String, Double>();
+        Thread.ofPlatform()
+                .start(() -> {
+                    var _ = ByteBuffer.allocate(32 << 20);
+                    before.putAll(counters(registry));
+                })
+                .join();
+        readable.set(false);
+
+        var after = counters(registry);
+        assertThat(before).containsEntry("process_network_receive_bytes_total", 5.0);
+        assertThat(before)
+                .allSatisfy((name, value) ->
+                        assertThat(after.get(name)).as(name).isNotNaN().isGreaterThanOrEqualTo(value));
+        assertThat(after.get("go_memstats_alloc_bytes_total"))
+                .as("it still counts")
+                .isGreaterThan(before.get("go_memstats_alloc_bytes_total"));
+    }
+
+    private static Map<String, Double> counters(SeriesRegistry registry) {
+        return Pattern.compile("# TYPE (\\S+) counter\n\\1 (\\S+)")
+                .matcher(registry.page(null).body().toStringUtf8())
+                .results()
+                .collect(Collectors.toMap(line -> line.group(1), line -> Double.parseDouble(line.group(2))));
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @ParameterizedTest
