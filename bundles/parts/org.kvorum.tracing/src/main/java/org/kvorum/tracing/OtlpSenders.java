@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tracing;
 
+import io.opentelemetry.common.ComponentLoader;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.common.export.GrpcResponse;
 import io.opentelemetry.sdk.common.export.GrpcSender;
@@ -18,9 +19,11 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.dns.NameServer;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.Dialer;
+import org.kvorum.client.net.MemberConnector;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.Errors;
@@ -28,10 +31,12 @@ import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.tls.TlsFiles;
 
-/** Sends what OpenTelemetry's exporter has encoded, with Kvorum's client. The SDK finds it with the service loader. */
-public final class OtlpSenders implements GrpcSenderProvider {
-    /** Called by the service loader. */
-    public OtlpSenders() {}
+/** Sends what OpenTelemetry's exporter has encoded, with Kvorum's client. The exporter's own URL is not used. */
+record OtlpSenders(CollectorAddress collector) implements GrpcSenderProvider, ComponentLoader {
+    @Override
+    public <T> Iterable<T> load(Class<T> type) {
+        return type.isInstance(this) ? List.of(type.cast(this)) : List.of();
+    }
 
     @Override
     public GrpcSender createSender(GrpcSenderConfig config) {
@@ -43,12 +48,13 @@ public final class OtlpSenders implements GrpcSenderProvider {
                 Duration.ZERO,
                 false,
                 (int) Math.min(config.getMaxResponseBodySize(), Integer.MAX_VALUE));
-        var uri = config.getEndpoint();
-        var endpoint = uri.getScheme() + "://" + uri.getAuthority()
-                + (uri.getAuthority().matches(".*:\\d+") ? "" : "https".equals(uri.getScheme()) ? ":443" : ":80");
         var scheduler = Scheduler.system();
         try {
-            var balancer = new Balancer(List.of(endpoint), new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST);
+            MemberConnector connector = new Dialer(options, scheduler);
+            if (!collector.nameServer().isEmpty()) {
+                connector = new NameServerConnector(connector, NameServer.at(collector.nameServer()));
+            }
+            var balancer = new Balancer(List.of(collector.endpoint()), connector, Balancer.Policy.PICK_FIRST);
             return new Sender(new RpcClient(balancer, Credentials.NONE, scheduler), balancer, config);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

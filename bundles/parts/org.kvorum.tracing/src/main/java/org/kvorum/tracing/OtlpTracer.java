@@ -46,7 +46,7 @@ final class OtlpTracer implements Tracer, AutoCloseable {
      * Creates a tracer. A collector that is not reachable is not an error: the spans are lost then, and the log says
      * so.
      */
-    static OtlpTracer open(MemberSettings settings) {
+    static OtlpTracer open(MemberSettings settings, CollectorAddress collector) {
         var address = settings.get(Setting.DISTRIBUTED_TRACING_ADDRESS);
         var instance = settings.get(Setting.DISTRIBUTED_TRACING_INSTANCE_ID);
         var resource = Resource.create(Attributes.of(
@@ -58,7 +58,7 @@ final class OtlpTracer implements Tracer, AutoCloseable {
                 KvorumMember.ETCD_VERSION));
         long rate = settings.get(Setting.DISTRIBUTED_TRACING_SAMPLING_RATE);
         var exporter = OtlpGrpcSpanExporter.builder()
-                .setEndpoint(address.contains("://") ? address : "http://" + address)
+                .setComponentLoader(new OtlpSenders(collector))
                 .build();
         LoggerFactory.getLogger(OtlpTracer.class)
                 .atInfo()

@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.LoggerFactory;
 
 /** Registers a tracer for each member whose settings ask for one. */
 @Component(
@@ -33,7 +34,20 @@ public final class Tracers {
     void addMember(MemberDefinition member) {
         var settings = member.current();
         if (settings.get(Setting.ENABLE_DISTRIBUTED_TRACING)) {
-            var tracer = OtlpTracer.open(settings);
+            var address = settings.get(Setting.DISTRIBUTED_TRACING_ADDRESS);
+            CollectorAddress collector;
+            try {
+                collector = CollectorAddress.parse(address);
+            } catch (IllegalArgumentException e) {
+                // As in etcd, the member runs anyway.
+                LoggerFactory.getLogger(Tracers.class)
+                        .atError()
+                        .addKeyValue("address", address)
+                        .addKeyValue("error", e.getMessage())
+                        .log("invalid --distributed-tracing-address; no traces are sent");
+                return;
+            }
+            var tracer = OtlpTracer.open(settings, collector);
             var service = context.registerService(
                     Tracer.class,
                     tracer,

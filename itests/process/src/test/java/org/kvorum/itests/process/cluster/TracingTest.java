@@ -19,6 +19,11 @@ import io.opentelemetry.proto.trace.v1.Span;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -31,6 +36,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.SrvServer;
 
 /** The traces that members send to a collector. */
 @Tag("full")
@@ -75,6 +83,10 @@ class TracingTest {
         private synchronized void add(Sent sent) {
             spans.add(sent);
             notifyAll();
+        }
+
+        private synchronized Optional<Sent> any() {
+            return spans.stream().findFirst();
         }
 
         /** Returns the spans of the trace when it is complete; nothing if a member has not sent its spans in time. */
@@ -135,6 +147,55 @@ class TracingTest {
                 assertThat(apply.getParentSpanId()).isEqualTo(raft.getSpanId());
                 assertThat(apply.getStartTimeUnixNano()).isGreaterThanOrEqualTo(log.getStartTimeUnixNano());
             }
+        }
+    }
+
+    /** "gRPC Name Resolution", doc/naming.md of gRPC. */
+    @ParameterizedTest
+    @ValueSource(strings = {"dns:///127.0.0.1:PORT", "dns://NAMES/otel.example.org:PORT", "unix://FILE"})
+    void theAddressIsATargetNameOfGrpc(String form) throws Exception {
+        var file = directory.resolve("s");
+        try (var collector = new Collector();
+                var names = new SrvServer("otel.example.org");
+                var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            int port = collector.server.getPort();
+            names.addLoopback();
+            socket.bind(UnixDomainSocketAddress.of(file));
+            Thread.ofVirtual().start(() -> forward(socket, port));
+            var address = form.replace("PORT", Integer.toString(port))
+                    .replace("NAMES", names.address())
+                    .replace("FILE", file.toString());
+            try (var cluster = KvorumCluster.start(
+                    directory, 1, "--enable-distributed-tracing", "--distributed-tracing-address", address)) {
+                var member = cluster.awaitLeader();
+                member.awaitLine("distributed tracing enabled", TIMEOUT);
+                await("a span", () -> {
+                    putTraced(member.clientUrl(), "1".repeat(32));
+                    return collector.any();
+                });
+            }
+        }
+    }
+
+    private static void forward(ServerSocketChannel socket, int port) {
+        try {
+            while (true) {
+                var near = socket.accept();
+                var far = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+                Thread.ofVirtual().start(() -> copy(near, far));
+                Thread.ofVirtual().start(() -> copy(far, near));
+            }
+        } catch (IOException closed) {
+            // The test is over.
+        }
+    }
+
+    private static void copy(SocketChannel from, SocketChannel to) {
+        try (from;
+                to) {
+            Channels.newInputStream(from).transferTo(Channels.newOutputStream(to));
+        } catch (IOException closed) {
+            // The other direction has ended.
         }
     }
 
