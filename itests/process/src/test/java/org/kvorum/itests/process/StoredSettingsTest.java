@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Await;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.itests.support.ShellClient;
@@ -27,7 +28,8 @@ class StoredSettingsTest {
     void theFirstWriteAfterAStartHasTheRaisedQuota(boolean isolated, @TempDir Path directory) throws Exception {
         var url = "http://127.0.0.1:" + FreePorts.of(1)[0];
         var data = directory.resolve("stored");
-        var conf = Files.createDirectory(directory.resolve("conf"));
+        // Apache Felix File Install: its directory is a list with commas, and variables are substituted.
+        var conf = Files.createDirectory(directory.resolve("conf,${user.name}"));
         var file = conf.resolve("org.kvorum.member-m.cfg");
         var flags = new ArrayList<>(MemberProcess.singleMemberFlags(directory, url));
         flags.removeIf(flag -> flag.matches("--(name|data-dir|initial-cluster)=.*"));
@@ -59,6 +61,9 @@ class StoredSettingsTest {
             Files.writeString(file, "quota-backend-bytes=3000000");
             process.start();
             assertThat(post(url, "maintenance/status", "{}")).contains("\"3000000\"");
+
+            Files.writeString(file, "quota-backend-bytes=40000000");
+            Await.every(100).until(() -> post(url, "maintenance/status", "{}").contains("\"40000000\""));
         }
     }
 

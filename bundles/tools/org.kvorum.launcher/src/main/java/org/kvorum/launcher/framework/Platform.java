@@ -120,10 +120,12 @@ final class Platform {
                 Map.entry(Constants.FRAMEWORK_BUNDLE_PARENT, Constants.FRAMEWORK_BUNDLE_PARENT_FRAMEWORK),
                 // otherwise Felix's shell bundle reads standard input, and stops the framework at its end
                 Map.entry("gosh.args", "--nointeractive"),
-                Map.entry("felix.fileinstall.dir", source.toString()),
+                // File Install splits this value at commas, before it substitutes the variable
+                Map.entry("felix.fileinstall.dir", "${kvorum.fileinstall.dir}"),
+                Map.entry("kvorum.fileinstall.dir", literal(source.toString())),
                 // by default, each start creates directories with random names, and tries forever if that fails
-                Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
-                Map.entry("felix.fileinstall.filter", filter),
+                Map.entry("felix.fileinstall.tmpdir", literal(scratch.toString())),
+                Map.entry("felix.fileinstall.filter", literal(filter)),
                 Map.entry("felix.fileinstall.configEncoding", "UTF-8"),
                 Map.entry("felix.fileinstall.poll", "1000"),
                 // a watch service would not follow a directory that is replaced
@@ -132,6 +134,11 @@ final class Platform {
                 // the files belong to the operator, so do not write them
                 Map.entry("felix.fileinstall.enableConfigSave", "false"),
                 Map.entry("felix.fileinstall.log.level", "1"));
+    }
+
+    /** Protects a value from File Install's substitution of variables. */
+    private static String literal(String value) {
+        return value.replace("\\", "\\\\").replace("{", "\\{").replace("}", "\\}");
     }
 
     private boolean isSafe(Path path) {
