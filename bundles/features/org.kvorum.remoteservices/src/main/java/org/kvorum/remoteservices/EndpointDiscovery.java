@@ -93,7 +93,7 @@ public final class EndpointDiscovery {
         context.addBundleListener(publisher);
         var scope = "(" + RemoteConstants.ENDPOINT_FRAMEWORK_UUID + "=" + frameworkId + ")";
         registration = context.registerService(
-                EndpointEventListener.class,
+                new String[] {EndpointEventListener.class.getName(), LegacyListeners.NAME},
                 publisher,
                 FrameworkUtil.asDictionary(Map.of(EndpointEventListener.ENDPOINT_LISTENER_SCOPE, scope)));
         cache = RecipeSupervisor.follow(

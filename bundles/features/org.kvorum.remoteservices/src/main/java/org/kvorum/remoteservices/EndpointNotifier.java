@@ -12,6 +12,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.Filter;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -22,11 +24,11 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells each {@link EndpointEventListener} service about the remote endpoints in its scope. Thread-safe. */
+/** Tells each endpoint listener, of either interface, about the remote endpoints in its scope. Thread-safe. */
 final class EndpointNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointNotifier.class);
 
-    private final ServiceTracker<EndpointEventListener, Subscriber> tracker;
+    private final ServiceTracker<Object, Subscriber> tracker;
 
     /** Calls the listeners. All state belongs to it. */
     private final Executor serial;
@@ -39,21 +41,26 @@ final class EndpointNotifier {
 
     EndpointNotifier(BundleContext context, Executor serial) {
         this.serial = serial;
-        this.tracker = new ServiceTracker<>(context, EndpointEventListener.class, null) {
+        this.tracker = new ServiceTracker<>(context, listeners(), null) {
             @Override
-            public @Nullable Subscriber addingService(ServiceReference<EndpointEventListener> reference) {
+            public @Nullable Subscriber addingService(ServiceReference<Object> reference) {
                 var listener = context.getBundle().equals(reference.getBundle()) ? null : context.getService(reference);
                 if (listener == null) {
                     return null;
                 }
-                var subscriber = new Subscriber(listener);
+                // A service with both interfaces gets each change once.
+                var types = List.of((String[]) reference.getProperty(Constants.OBJECTCLASS));
+                var subscriber = new Subscriber(
+                        types.contains(EndpointEventListener.class.getName())
+                                ? (EndpointEventListener) listener
+                                : LegacyListeners.adapt(listener));
                 serial.execute(() -> subscribers.add(subscriber));
                 modifiedService(reference, subscriber);
                 return subscriber;
             }
 
             @Override
-            public void modifiedService(ServiceReference<EndpointEventListener> reference, Subscriber subscriber) {
+            public void modifiedService(ServiceReference<Object> reference, Subscriber subscriber) {
                 var scope = scope(reference.getProperty(EndpointEventListener.ENDPOINT_LISTENER_SCOPE));
                 serial.execute(() -> {
                     subscriber.scope = scope;
@@ -62,12 +69,21 @@ final class EndpointNotifier {
             }
 
             @Override
-            public void removedService(ServiceReference<EndpointEventListener> reference, Subscriber subscriber) {
+            public void removedService(ServiceReference<Object> reference, Subscriber subscriber) {
                 serial.execute(() -> subscribers.remove(subscriber));
                 context.ungetService(reference);
             }
         };
         tracker.open();
+    }
+
+    private static Filter listeners() {
+        try {
+            return FrameworkUtil.createFilter("(|(objectClass=" + EndpointEventListener.class.getName()
+                    + ")(objectClass=" + LegacyListeners.NAME + "))");
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Returns the valid filters of a property that is a string, an array or a collection. */

@@ -57,13 +57,13 @@ final class EndpointPublisher implements ServiceFactory<EndpointEventListener>, 
 
     @Override
     public EndpointEventListener getService(Bundle bundle, ServiceRegistration<EndpointEventListener> registration) {
-        return (event, filter) -> {
+        return LegacyListeners.withBothInterfaces((event, filter) -> {
             if (event.getType() == EndpointEvent.ADDED || event.getType() == EndpointEvent.MODIFIED) {
                 publish(bundle, event.getEndpoint());
             } else {
                 remove(event.getEndpoint().getId());
             }
-        };
+        });
     }
 
     @Override
