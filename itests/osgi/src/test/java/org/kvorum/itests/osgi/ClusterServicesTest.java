@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -470,6 +471,57 @@ final class ClusterServicesTest {
                 "the service is removed",
                 () -> !has(first, "(service.imported=*)")
                         && keys.range("osgi/endpoints/").isEmpty());
+        aTopologyManagerOfVersion10IsServed();
+    }
+
+    /** OSGi Compendium, chapter 122: a discovery of version 1.1 also serves and offers {@code EndpointListener}. */
+    private void aTopologyManagerOfVersion10IsServed() throws Exception {
+        var name = "org.osgi.service.remoteserviceadmin.EndpointListener";
+        var calls = new ConcurrentLinkedQueue<String>();
+        var type = first.bundle("org.kvorum.remoteservices").loadClass(name);
+        InvocationHandler handler = (_, method, arguments) -> method.getDeclaringClass() == Object.class
+                ? method.invoke(name, arguments)
+                : calls.add(method.getName() + " " + ((Map<?, ?>) property(arguments[0], "getProperties")).get("age"));
+        first.bundle("jobs")
+                .getBundleContext()
+                .registerService(
+                        name,
+                        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler),
+                        FrameworkUtil.asDictionary(Map.of("endpoint.listener.scope", "(age=*)")));
+
+        var discovery = second.bundle("org.kvorum.remoteservices");
+        var context = second.bundle("jobs").getBundleContext();
+        var listener = context.getService(Stream.of(context.getAllServiceReferences(name, null))
+                .filter(reference -> reference.getBundle().equals(discovery))
+                .findFirst()
+                .orElseThrow());
+        var description = discovery.loadClass("org.osgi.service.remoteserviceadmin.EndpointDescription");
+        for (var step : List.of(
+                List.of("endpointAdded 1"),
+                List.of("endpointRemoved 2", "endpointAdded 2"),
+                List.of("endpointRemoved 2"))) {
+            var call = step.getLast().split(" ", -1);
+            var endpoint = description
+                    .getConstructor(Map.class)
+                    .newInstance(Map.of(
+                            "endpoint.id",
+                            "legacy",
+                            "endpoint.framework.uuid",
+                            context.getProperty("org.osgi.framework.uuid"),
+                            "objectClass",
+                            new String[] {"example.Legacy"},
+                            "service.imported.configs",
+                            "example",
+                            "age",
+                            call[1]));
+            discovery
+                    .loadClass(name)
+                    .getMethod(call[0], description, String.class)
+                    .invoke(listener, endpoint, "");
+            await(step.toString(), () -> calls.size() >= step.size());
+            assertThat(calls).containsExactlyElementsOf(step);
+            calls.clear();
+        }
     }
 
     /** Registers an endpoint listener, which records the color of each endpoint and the type of the event. */
