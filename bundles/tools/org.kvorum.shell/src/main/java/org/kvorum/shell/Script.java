@@ -19,13 +19,14 @@ import org.kvorum.shell.Template.Part;
  * give a meaning to {@code null}, {@code *} and brackets.
  *
  * <p>Spaces separate these words, and quotes count only around a whole word or the value of {@code --flag=}. At the
- * prompt, an operator counts only as its own word, and parentheses only with a space inside. In blocks and files, they
+ * prompt, an operator counts only as its own word, except for a semicolon before a command, and parentheses only with a space inside. In blocks and files, they
  * always count.
  */
 final class Script {
     private static final char END = 0;
     private static final Pattern OPERATOR = Pattern.compile("\\|[|&]?|&&|&(?!>)|;");
     private static final Pattern TYPED_END = Pattern.compile("(?:\\|[|&]?|&&?|;|#)(?!\\S)");
+    private static final Pattern BETWEEN_COMMANDS = Pattern.compile(";[ \\t]++[A-Za-z_$]");
     private static final Pattern REDIRECTION = Pattern.compile("\\d?>&\\d|[\\d&]?>>?|<<<|\\d?<");
     private static final Pattern TYPED_REDIRECTION = Pattern.compile("(?:2>&1|[2&]?>>?|<<<|<)(?!\\S)");
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<(-?) ?([A-Z]+)[ \\t]*\\r?(?:\\n|\\z)");
@@ -333,6 +334,7 @@ final class Script {
     private boolean endsWord(int openBrackets) {
         return at == text.length()
                 || " \t\r\n".indexOf(text.charAt(at)) >= 0
+                || (is(';') && peek(BETWEEN_COMMANDS).isPresent())
                 || (isStrict() && openBrackets == 0 && ";|)}".indexOf(text.charAt(at)) >= 0);
     }
 

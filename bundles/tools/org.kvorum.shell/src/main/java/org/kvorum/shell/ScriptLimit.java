@@ -11,7 +11,9 @@ import org.apache.felix.service.command.JobListener;
  * and its result, until the outermost one has ended. And each level of nesting has two threads. Thread-safe.
  */
 final class ScriptLimit implements JobListener {
-    private static final int STATEMENT_BYTES = 4096;
+    /** Measured; most of it is the buffers of two print streams. */
+    private static final int STATEMENT_BYTES = 36 << 10;
+
     private static final int RUNNING_MAX = 100;
 
     private final long bytesMax;

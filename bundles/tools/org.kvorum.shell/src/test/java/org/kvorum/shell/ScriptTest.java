@@ -65,7 +65,7 @@ final class ScriptTest {
                         new StandardStreams(InputStream.nullInputStream(), output, output), _ -> Optional.empty()),
                 "",
                 new Candidates(Commands.ofShell(), new LocalMembers(new MemberDefinitions(context)), context),
-                new ScriptLimit(2 << 20));
+                new ScriptLimit(8 << 20));
         session.put("kvorum:put", (Function) (_, words) -> {
             lastWords.clear();
             lastWords.addAll(words);
@@ -96,6 +96,7 @@ final class ScriptTest {
             put a|b c;d>e #f (x) %(1) $y $start // ; put g # put i   => [a|b, c;d>e, #f, (x), %(1), $y, $start, //]~[g]
             x = 5 ; put $x a${x}b "$x $x" '$x' $SCOPE               => [5, a5b, 5 5, $x, $SCOPE]
             x=5; put (echo $x y) %(x + 1)                           => [5 y, 6]
+            put a;b c; --f; echo "x"; put d;                         => [a;b, c;, --f]~x~[d;]
             lb ; lb                                                 => bundles~bundles
             lb | grep b | grep u                                    => bundles
             each [a b] { echo $it; put /k/$it {"v":"$it"} }         => a~[/k/a, {"v":"a"}]~b~[/k/b, {"v":"b"}]
