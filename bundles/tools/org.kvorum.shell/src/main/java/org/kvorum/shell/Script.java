@@ -19,8 +19,8 @@ import org.kvorum.shell.Template.Part;
  * give a meaning to {@code null}, {@code *} and brackets.
  *
  * <p>Spaces separate these words, and quotes count only around a whole word or the value of {@code --flag=}. At the
- * prompt, an operator counts only as its own word, except for a semicolon before a command, and parentheses only with a space inside. In blocks and files, they
- * always count.
+ * prompt, an operator counts only as its own word, except for a semicolon before a command, and parentheses only with a
+ * space inside. In blocks and files, they always count.
  */
 final class Script {
     private static final char END = 0;
