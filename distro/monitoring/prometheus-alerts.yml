@@ -202,4 +202,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
-          description: Replace its file. The member reloads it without a restart.
+          description: It may be a CA. The member's log names the file. Replace it; no restart is needed.

@@ -62,6 +62,7 @@ final class ClientStart extends ChannelDuplexHandler {
         if (boringSsl != null) {
             tls.choice().observe(address, handler, ctx.channel());
         }
+        tls.connections().add(ctx.channel(), handler, loaded);
         handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
         // The new handler must come first, because it encrypts the data that this one has kept.
         ctx.pipeline().addBefore(ctx.name(), null, handler);

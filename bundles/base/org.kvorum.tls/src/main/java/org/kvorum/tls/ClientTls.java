@@ -3,16 +3,22 @@ package org.kvorum.tls;
 
 import io.netty.channel.ChannelHandler;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 
-/** TLS for the connections that a client opens. After a file has changed, the next handshake uses the new content. */
+/**
+ * TLS for the connections that a client opens. After a file has changed, the next handshake uses the new content, and
+ * connections that no longer verify are closed.
+ */
 public final class ClientTls implements AutoCloseable {
     private final ClientTlsOptions options;
     private final FileBacked<ReloadableContext> files;
     private final ExecutorService workers = Workers.start();
     private final ProviderChoice choice;
+    private final VerifiedConnections connections;
 
     /**
      * Reads the files.
@@ -28,6 +34,27 @@ public final class ClientTls implements AutoCloseable {
                 options.files().names(),
                 contents -> ReloadableContext.forClient(options, provider, contents, clock),
                 clock);
+        this.connections = new VerifiedConnections(ChainSearch.SERVER, files::current, workers, clock);
+    }
+
+    /**
+     * Starts to follow the expiry of the client's certificate and its intermediate CAs. The result works as
+     * {@link ServerTls#remaining()} does.
+     *
+     * @param endpoint the name of the endpoint in the log
+     */
+    public Supplier<Duration> followExpiry(String endpoint, InstantSource clock) {
+        var expiry = new ExpiryWarnings(endpoint, clock);
+        Runnable check = () -> expiry.check(files.current().expiries());
+        check.run();
+        return () -> {
+            Workers.unlessClosed(workers, check);
+            return expiry.remaining();
+        };
+    }
+
+    VerifiedConnections connections() {
+        return connections;
     }
 
     /**

@@ -87,6 +87,8 @@ final class FirstBytes extends ByteToMessageDecoder {
         if (boringSsl != null) {
             tls.choice().observe(remote, handler, ctx.channel());
         }
+        tls.connections().add(ctx.channel(), handler, loaded);
+
         // The limit for the whole time is already running.
         handler.setHandshakeTimeoutMillis(0);
         ctx.pipeline().addAfter(ctx.name(), null, TlsFailures.INSTANCE);

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
     private final Optional<String> unusable;
 
     private final Revocations revocations;
+    private final boolean hasFiles;
     private final CertificateCheck check;
     private final InstantSource clock;
     private @Nullable CertificatePool ofSystem;
@@ -47,6 +49,7 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
                 : Pem.ignored(contents.of(files.authorities())).map(reason -> files.authorities() + ": " + reason);
         this.revocations = Revocations.of(files.revocations(), contents);
         this.check = check;
+        this.hasFiles = configured != null || !files.revocations().isEmpty();
         this.clock = clock;
     }
 
@@ -102,6 +105,26 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
                             CertificateRejectedException.Alert.BAD_CERTIFICATE, e.getMessage());
             rejection.setNames(verified);
             throw rejection;
+        }
+    }
+
+    /** Returns whether a change of files can change its verdict. */
+    boolean hasFiles() {
+        return hasFiles;
+    }
+
+    /**
+     * Verifies the certificates of an open connection against the CAs and the revocation lists. It is enough if they
+     * were valid at the handshake: an expiry ends no connection, also not when an unrelated file changes.
+     */
+    void verifyAgain(X509Certificate[] chain, String purpose, Instant handshake) throws CertificateException {
+        var sent = parse(chain);
+        revocations.check(sent);
+        try {
+            ChainSearch.verify(sent, trusted(), purpose, handshake);
+        } catch (CertificateRejectedException _) {
+            // The CA's certificate may have been issued again since.
+            ChainSearch.verify(sent, trusted(), purpose, clock.instant());
         }
     }
 

@@ -15,9 +15,10 @@ import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +29,14 @@ import org.slf4j.LoggerFactory;
  * @param context makes the handlers of connections
  * @param alternative makes handlers with BoringSSL where a {@link ProviderChoice} allows it; {@code null} if the first
  *     context serves all
- * @param end when the server certificate expires
+ * @param verifier verifies the other side; {@code null} if nothing does
+ * @param expiries the certificate of this side with its intermediate CAs, and on a server the trusted CAs
  */
-record ReloadableContext(SslContext context, @Nullable SslContext alternative, Instant end) {
+record ReloadableContext(
+        SslContext context,
+        @Nullable SslContext alternative,
+        @Nullable PeerVerifier verifier,
+        List<Expiry> expiries) {
     private static final long SESSION_SECONDS = 3600;
 
     static ReloadableContext forServer(ServerTlsOptions options, FileContents contents, InstantSource clock)
@@ -41,10 +47,15 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
         if (verifies) {
             CertificateReading.install();
         }
+        var verifier = verifies ? new PeerVerifier.OfClients(options, contents, clock) : null;
+        var expiries = new ArrayList<>(Expiry.ofChain(options.files().certificate(), identity.chain()));
+        if (verifier != null) {
+            Stream.of(verifier.getAcceptedIssuers())
+                    .forEach(ca -> expiries.add(Expiry.of(options.files().authorities(), ca, false)));
+        }
         var builder = SslContextBuilder.forServer(new SingleKeyManager(identity))
                 .clientAuth(verifies ? ClientAuth.REQUIRE : ClientAuth.NONE)
-                .trustManager(
-                        verifies ? new PeerVerifier.OfClients(options, contents, clock) : new EmptyTrustManager());
+                .trustManager(verifier == null ? new EmptyTrustManager() : verifier);
         finish(builder, options.protocols(), options.applicationProtocols());
         boolean boringSsl =
                 options.provider() != TlsProvider.JDK && identity.suitsBoringSsl() && hasBoringSsl(options.protocols());
@@ -52,7 +63,8 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
                 builder.sslProvider(boringSsl && !verifies ? SslProvider.OPENSSL : SslProvider.JDK)
                         .build(),
                 boringSsl && verifies ? builder.sslProvider(SslProvider.OPENSSL).build() : null,
-                identity.chain().get(0).getNotAfter().toInstant());
+                verifier,
+                List.copyOf(expiries));
     }
 
     static ReloadableContext forClient(
@@ -61,16 +73,20 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
         warnOfIgnoredBlocks(options.files(), contents);
         var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
         CertificateReading.install();
-        if (options.acceptsAll()) {
+        var verifier =
+                options.acceptsAll() ? null : new PeerVerifier(options.files(), contents, options.check(), clock);
+        if (verifier == null) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
         } else {
-            builder.trustManager(new PeerVerifier(options.files(), contents, options.check(), clock));
+            builder.trustManager(verifier);
         }
         boolean boringSsl = provider != TlsProvider.JDK;
+        List<Expiry> expiries = List.of();
         if (!options.files().isAnonymous()) {
             var identity = CertificateAndKey.of(options.files(), contents);
             builder.keyManager(new SingleKeyManager(identity));
             boringSsl &= identity.suitsBoringSsl();
+            expiries = Expiry.ofChain(options.files().certificate(), identity.chain());
         }
         // A server of Go rejects a list in which it knows nothing.
         var offered = boringSsl && options.applicationProtocols().isEmpty()
@@ -80,7 +96,8 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
         return new ReloadableContext(
                 builder.build(),
                 boringSsl && hasBoringSsl(options.protocols()) ? withoutResumption(builder) : null,
-                Instant.MAX);
+                verifier,
+                expiries);
     }
 
     /** These are no error, because a member must start with the files with which etcd starts. */

@@ -4,28 +4,24 @@ package org.kvorum.tls;
 import io.netty.channel.ChannelHandler;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** TLS for the connections that a server accepts. After a file has changed, the next handshake uses the new content. */
+/**
+ * TLS for the connections that a server accepts. After a file has changed, the next handshake uses the new content, and
+ * connections that no longer verify are closed.
+ */
 public final class ServerTls implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
-    private static final Duration WARNING = Duration.ofDays(30);
-    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
     private final String endpoint;
-    private final InstantSource clock;
+
     private final FileBacked<ReloadableContext> files;
     private final ExecutorService workers = Workers.start();
     private final ProviderChoice choice;
-    private volatile Instant end;
-    private Instant nextWarning = Instant.MIN;
+    private final ExpiryWarnings expiry;
+    private final VerifiedConnections connections;
 
     /**
      * Reads the files.
@@ -36,11 +32,12 @@ public final class ServerTls implements AutoCloseable {
     public ServerTls(ServerTlsOptions options, String endpoint, InstantSource clock) throws IOException {
         this.endpoint = endpoint;
         this.choice = new ProviderChoice(options.provider(), clock);
-        this.clock = clock;
+
         this.files = new FileBacked<>(
                 options.files().names(), contents -> ReloadableContext.forServer(options, contents, clock), clock);
-        this.end = files.current().end();
-        warnOfEnd();
+        this.expiry = new ExpiryWarnings(endpoint, clock);
+        this.connections = new VerifiedConnections(ChainSearch.CLIENT, this::refresh, workers, clock);
+        var _ = refresh();
     }
 
     /**
@@ -56,17 +53,13 @@ public final class ServerTls implements AutoCloseable {
     }
 
     /**
-     * Returns how long the certificate is valid from now on; negative after it has expired. Also checks for changed
-     * files without blocking; they count from the next call on. So the value and the warnings do not depend on new
-     * connections, which members open very rarely.
+     * Returns how long the certificate, its intermediate CAs and all trusted CAs are valid from now on; negative after
+     * one has expired. Also checks for changed files without blocking; they count from the next call on. So the value
+     * and the warnings do not depend on new connections, which members open very rarely.
      */
     public Duration remaining() {
-        try {
-            workers.execute(this::refresh);
-        } catch (RejectedExecutionException closed) {
-            // the certificate is not used any more
-        }
-        return Duration.between(clock.instant(), end);
+        Workers.unlessClosed(workers, this::refresh);
+        return expiry.remaining();
     }
 
     /** Returns what the next connection uses, after checking the files on another thread. */
@@ -76,8 +69,7 @@ public final class ServerTls implements AutoCloseable {
 
     private ReloadableContext refresh() {
         var loaded = files.current();
-        end = loaded.end();
-        warnOfEnd();
+        expiry.check(loaded.expiries());
         return loaded;
     }
 
@@ -93,26 +85,8 @@ public final class ServerTls implements AutoCloseable {
         return endpoint;
     }
 
-    private synchronized void warnOfEnd() {
-        var now = clock.instant();
-        var left = Duration.between(now, end);
-        if (WARNING.compareTo(left) <= 0 || now.isBefore(nextWarning)) {
-            return;
-        }
-        nextWarning = now.plus(WARNING_INTERVAL);
-        if (left.isNegative()) {
-            LOG.atError()
-                    .addKeyValue("endpoint", endpoint)
-                    .addKeyValue("not-after", end)
-                    .log("the TLS certificate of this server has expired, so new connections fail: replace its file");
-        } else {
-            nextWarning = nextWarning.isBefore(end) ? nextWarning : end;
-            LOG.atWarn()
-                    .addKeyValue("endpoint", endpoint)
-                    .addKeyValue("not-after", end)
-                    .addKeyValue("days", left.toDays())
-                    .log("the TLS certificate of this server expires soon");
-        }
+    VerifiedConnections connections() {
+        return connections;
     }
 
     /** Stops the threads for handshakes. Connections that are open stay open. */

@@ -5,6 +5,7 @@ import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -26,5 +27,13 @@ final class Workers {
                 new DefaultThreadFactory("kvorum-tls", true));
         workers.allowCoreThreadTimeOut(true);
         return workers;
+    }
+
+    static void unlessClosed(ExecutorService workers, Runnable task) {
+        try {
+            workers.execute(task);
+        } catch (RejectedExecutionException closed) {
+            // The files are not used any more.
+        }
     }
 }

@@ -84,6 +84,11 @@ final class EchoServer implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the number of open connections; each counts twice, for its two sides. */
+    int openEnds() {
+        return connections.size();
+    }
+
     /** Lets the following calls of {@link #ask} leave their connections open. */
     void keepConnections() {
         keeps = true;

@@ -62,9 +62,13 @@ public final class TestCertificates {
 
     /** Creates an authority. Its certificate is in the file {@code NAME.pem}. */
     public static TestCertificates authority(Path directory, String name) {
+        return authorityUntil(Instant.now().plus(DAY), directory, name);
+    }
+
+    /** Creates an authority with another end. */
+    public static TestCertificates authorityUntil(Instant end, Path directory, String name) {
         var pair = newKey(256);
-        var certificate =
-                sign(name, pair, name, pair.getPrivate(), 1, Instant.now().plus(DAY), true, List.of());
+        var certificate = sign(name, pair, name, pair.getPrivate(), 1, end, true, List.of());
         return new TestCertificates(directory, store(directory, name, List.of(certificate), pair.getPrivate()));
     }
 

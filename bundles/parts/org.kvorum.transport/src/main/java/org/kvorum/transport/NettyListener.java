@@ -73,7 +73,7 @@ final class NettyListener implements PeerListener {
     private void watchCertificate() {
         metrics.gauge(
                 "kvorum_tls_certificate_expiry_seconds",
-                "Time until the endpoint's TLS certificate expires.",
+                "Time until the first of the endpoint's certificates, intermediate CAs and trusted CAs expires.",
                 List.of("endpoint", "peer"),
                 () -> security.remainingSeconds().orElseThrow());
         checkCertificate();

@@ -154,11 +154,11 @@ final class HostChecks {
                     left.compareTo(CERTIFICATE_CRITICAL) < 0 ? CRITICAL : WARNING,
                     Topic.CERTIFICATE,
                     name,
-                    "The certificate of its " + port + " port "
+                    "A certificate or CA of its " + port + " port "
                             + (left.isNegative()
                                     ? "expired " + FindingFormat.time(Duration.ofSeconds(-left.toSeconds())) + " ago."
                                     : "expires in " + FindingFormat.time(left) + "."),
-                    "Replace the certificate files. New connections use them without a restart."));
+                    "Replace it; the member's log names the file and the subject. No restart is needed."));
         }
     }
 

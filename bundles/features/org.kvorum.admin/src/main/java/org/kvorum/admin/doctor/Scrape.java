@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.ClockOffset;
@@ -114,7 +115,8 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
         var certificates = new HashMap<String, Duration>();
         metrics.by("kvorum_tls_certificate_expiry_seconds", "endpoint")
                 .forEach((port, seconds) -> certificates.put(port, Duration.ofSeconds(seconds.longValue())));
-        certificateLeft.ifPresent(left -> certificates.put("client", left));
+        certificateLeft.ifPresent(
+                left -> certificates.merge("client", left, BinaryOperator.minBy(Duration::compareTo)));
         return new Measurements(
                 recentSync.or(() -> earlier.flatMap(this::syncTimeSince)),
                 roundTrips,

@@ -5,9 +5,13 @@ import io.netty.channel.ChannelHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
@@ -32,6 +36,8 @@ public final class PeerSecurity implements AutoCloseable {
     private final InstantSource clock;
     private @Nullable ServerTls server;
     private @Nullable ClientTls client;
+    /** The validity of a separate certificate for outgoing connections. */
+    private @Nullable Supplier<Duration> clientRemaining;
 
     /**
      * Reads the files if the member itself listens with TLS, and creates those of {@code --peer-auto-tls}.
@@ -165,15 +171,19 @@ public final class PeerSecurity implements AutoCloseable {
                     new ClientTlsOptions(dialing, "", isSelfSigned(), allowed(), protocols(), List.of()),
                     provider(),
                     clock);
+            clientRemaining = own.isEmpty() ? null : client.followExpiry("peer", clock);
         }
         return client;
     }
 
-    /** Returns how many seconds the certificate of this member is valid, if it has one. */
+    /** Returns in how many seconds the first certificate or CA of this member expires, if it has one. */
     public synchronized OptionalLong remainingSeconds() {
-        return server == null
-                ? OptionalLong.empty()
-                : OptionalLong.of(server.remaining().toSeconds());
+        return Stream.of(
+                        server == null ? null : server.remaining(),
+                        clientRemaining == null ? null : clientRemaining.get())
+                .filter(Objects::nonNull)
+                .mapToLong(Duration::toSeconds)
+                .min();
     }
 
     @Override
