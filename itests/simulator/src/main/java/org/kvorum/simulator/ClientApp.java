@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
@@ -27,6 +28,8 @@ import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.SimulatedClients;
 import org.kvorum.client.recipe.Candidacy;
+import org.kvorum.client.recipe.DistributedReadWriteLock;
+import org.kvorum.client.recipe.DistributedSemaphore;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
@@ -42,6 +45,7 @@ import org.kvorum.concurrent.Futures;
 final class ClientApp {
     static final String NAMESPACE = "app/";
     static final int KEYS = 4;
+    static final int PERMITS = 2;
     private static final int WATCHES_MAX = 12;
     private static final int LARGE_VALUES_MAX = 8;
 
@@ -69,6 +73,11 @@ final class ClientApp {
     private @Nullable HeldLease lease;
     private @Nullable HeldLock lock;
     private @Nullable CompletableFuture<?> locking;
+    private final List<CompletableFuture<HeldLock>> sharing = new ArrayList<>();
+
+    /** The read locks, write locks and permits that it has not closed, with their kinds. */
+    private final Map<HeldLock, String> shares = new LinkedHashMap<>();
+
     private boolean leads;
     private boolean active = true;
     private int largeValues;
@@ -205,13 +214,15 @@ final class ClientApp {
             return;
         }
         later(600, this::act);
-        switch (dice.below(12)) {
+        switch (dice.below(16)) {
             case 0, 1, 2 -> put(dice.below(KEYS), revision -> {});
             case 3 -> await("delete", client.keyValue().delete("data/gone"), deleted -> {});
             case 4 -> await("put", client.keyValue().put("data/gone", name), written -> {});
             case 5, 6 -> watch();
             case 7 -> abandon(dice.chance(0.5) ? client.leases().hold(ttl) : PrefixCache.open(client, "data/"));
             case 8 -> resign();
+            case 9, 10, 11 -> share();
+            case 12 -> readOwnWrite();
             default -> lock();
         }
     }
@@ -282,6 +293,61 @@ final class ClientApp {
                 held.close();
                 lock = null;
                 locking = null;
+            });
+        });
+    }
+
+    /** Takes a read lock, a write lock or a permit, for a while. */
+    private void share() {
+        if (sharing.size() + shares.size() >= 3) {
+            return;
+        }
+        var kind = dice.oneOf(List.of("read", "write", "permit", "permit"));
+        var readWrite = new DistributedReadWriteLock(client, "rw", ttl);
+        var attempt = switch (kind) {
+            case "read" -> readWrite.readLock();
+            case "write" -> readWrite.writeLock();
+            default -> new DistributedSemaphore(client, "pool", PERMITS, ttl).acquire();
+        };
+        sharing.add(attempt);
+        await("get a " + kind, attempt, held -> {
+            sharing.remove(attempt);
+            if (held != null) {
+                run.trace.count("shares of the kind " + kind);
+                shares.put(held, kind);
+                run.applications.checkExclusion();
+                later(3000, () -> {
+                    held.close();
+                    shares.remove(held);
+                });
+            }
+        });
+    }
+
+    /** Returns the kinds of the read locks, write locks and permits that it believes to hold. */
+    Stream<String> shares() {
+        return shares.keySet().stream().filter(HeldLock::isHeld).map(shares::get);
+    }
+
+    /** Waits for the cache to show a revision that changed a key outside of it, and so an earlier write. */
+    private void readOwnWrite() {
+        var own = cache;
+        put(0, revision -> {
+            if (own == null || revision == 0) {
+                return;
+            }
+            await("put", client.keyValue().put("outside", name), written -> {
+                var waiting = own.awaitRevision(written == null ? revision : written.revision());
+                // After a restore, the revision may never come.
+                later(20_000, () -> waiting.cancel(false));
+                waiting.thenRun(() -> {
+                    run.trace.count("revisions that a cache has reached");
+                    long shown = own.get("data/0").map(KvEntry::modRevision).orElse(0L);
+                    require(
+                            shown >= revision || run.applications.disasters() > 0,
+                            "cache",
+                            () -> "reads revision " + shown + " after its write " + revision);
+                });
             });
         });
     }
@@ -392,6 +458,7 @@ final class ClientApp {
         active = false;
         largeValues = 0;
         connector.execute(() -> Optional.ofNullable(locking).ifPresent(attempt -> attempt.cancel(true)));
+        connector.execute(() -> List.copyOf(sharing).forEach(attempt -> attempt.cancel(true)));
     }
 
     /** Returns what does not work yet. */
@@ -400,6 +467,9 @@ final class ClientApp {
         pending.values().forEach(purpose -> problems.add("waits to " + purpose));
         if (exact && cache != null && !cache.entries().equals(data)) {
             problems.add("has a cache at revision " + cache.revision() + " that differs from the store");
+        }
+        if (exact && cache != null && cache.isStale()) {
+            problems.add("has a stale cache");
         }
         if (exact && discovery != null && !discovery.addresses().equals(applications)) {
             problems.add("finds " + discovery.addresses());

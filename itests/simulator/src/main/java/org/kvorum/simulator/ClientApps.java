@@ -3,6 +3,7 @@ package org.kvorum.simulator;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -177,10 +178,16 @@ final class ClientApps {
         checkExclusion();
     }
 
-    private void checkExclusion() {
+    void checkExclusion() {
         if (!isRecovering()) {
             checkExclusion("lock", ClientApp::holdsLock);
             checkExclusion("election", ClientApp::isLeader);
+            var shares = apps.stream().flatMap(ClientApp::shares).toList();
+            int writers = Collections.frequency(shares, "write");
+            if (writers > (shares.contains("read") ? 0 : 1)
+                    || Collections.frequency(shares, "permit") > ClientApp.PERMITS) {
+                run.violation("lock", shares + " are held at the same time");
+            }
         }
     }
 

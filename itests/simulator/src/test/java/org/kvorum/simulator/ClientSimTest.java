@@ -25,6 +25,10 @@ final class ClientSimTest {
                 "listeners that throw",
                 "abandoned locks",
                 "lost leases",
+                "shares of the kind read",
+                "shares of the kind write",
+                "shares of the kind permit",
+                "revisions that a cache has reached",
                 "restores",
                 "watches that end with COMPACTED",
                 "watches that end with HISTORY_CHANGED"));

@@ -2,6 +2,7 @@
 package org.kvorum.local;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
@@ -39,6 +40,7 @@ public final class LocalServices extends AbstractClient {
                         () -> member.keys().revision() + 1),
                 new LocalLeases(member, new ApplicationCalls(runtime, futures)),
                 runtime);
+        runtime.connection().probeWith(() -> CompletableFuture.completedFuture(member.leader() != 0));
     }
 
     /**
@@ -47,6 +49,7 @@ public final class LocalServices extends AbstractClient {
      */
     @Override
     public void close() {
+        runtime().awaitGivingUp();
         stop(new KvorumException(ErrorCode.STOPPED));
         ((LocalLeases) leases()).awaitRevocations(CLOSE_TIMEOUT);
         runtime().scheduler().close();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.local;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,10 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberKeys;
+import org.kvorum.client.spi.ClientRuntime;
 
 /** Takes requests from any thread, and runs them on the threads of the member. */
-final class SubmittedKeyValue implements KvClient {
+final class SubmittedKeyValue implements KvClient, ClientRuntime.Source {
     private final MemberKeys keys;
     private final KvClient direct;
     private final @Nullable ApplicationCalls application;
@@ -32,6 +34,12 @@ final class SubmittedKeyValue implements KvClient {
         this.keys = member.keys();
         this.direct = new LocalKeyValue(member, Caller::process);
         this.application = application;
+    }
+
+    @Override
+    public ClientRuntime runtime() {
+        return Objects.requireNonNull(application, "not the service of an application")
+                .runtime();
     }
 
     @Override

@@ -118,11 +118,11 @@ public final class KvorumConfig {
     }
 
     /**
-     * Sets a callback that runs if the server fails after its start, or is removed from its cluster. It is called once,
+     * Adds a callback that runs if the server fails after its start, or is removed from its cluster. It is called once,
      * on a dedicated thread. The server has stopped serving by then and should be closed; the callback may do that.
      */
     public KvorumConfig onFailure(Consumer<Throwable> callback) {
-        return new KvorumConfig(flags, startTimeout, callback);
+        return new KvorumConfig(flags, startTimeout, onFailure.andThen(callback));
     }
 
     /** Returns the flags that were set. */

@@ -8,10 +8,13 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -19,6 +22,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.ConnectionState;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvorumException;
@@ -48,11 +52,11 @@ import org.kvorum.tls.TlsFiles;
  * }
  * }</pre>
  *
- * <p>It connects on the first request, and uses one member until it fails; then it fails over to another one. A request
- * waits for a connection and for a leader until its timeout. It is retried only if that is safe; otherwise
- * {@link KvorumException#isIndeterminate()} says whether a write may have been applied. Futures and listeners run on
- * daemon threads of the client, and may block: there are up to 64 threads for each of the two. Lease renewals do not
- * depend on them.
+ * <p>It connects on the first request, and uses one member until it fails; then it fails over to another one, and
+ * returns when the member works again. A request waits for a connection and for a leader until its timeout. It is
+ * retried only if that is safe; otherwise {@link KvorumException#isIndeterminate()} says whether a write may have been
+ * applied. Futures and listeners run on daemon threads of the client, and may block: there are up to 64 threads for
+ * each of the two. Lease renewals do not depend on them.
  */
 public final class KvorumClient implements Client {
     private final RemoteClient client;
@@ -62,6 +66,9 @@ public final class KvorumClient implements Client {
 
     private KvorumClient(RpcClient rpc, Duration timeout, MemberConnector connector, Balancer balancer) {
         this.client = RemoteClient.over(rpc, timeout);
+        var runtime = client.runtime();
+        balancer.spread(
+                channel -> rpc.probe(channel).thenApply(runtime.history()::isSameCluster), runtime.connection()::doubt);
         this.rpc = rpc;
         this.connector = connector;
         this.balancer = balancer;
@@ -106,6 +113,16 @@ public final class KvorumClient implements Client {
         return client.namespace(prefix);
     }
 
+    @Override
+    public ConnectionState connectionState() {
+        return client.connectionState();
+    }
+
+    @Override
+    public Subscription onConnectionState(Consumer<ConnectionState> listener) {
+        return client.onConnectionState(listener);
+    }
+
     /** Returns the calls that list and change the members. */
     public ClusterAdmin cluster() {
         return new ClusterAdmin(client.calls());
@@ -121,7 +138,10 @@ public final class KvorumClient implements Client {
         return new AuthAdmin(client.calls());
     }
 
-    /** {@inheritDoc} Waits up to two seconds for running requests, so that a lock that was just closed is released. */
+    /**
+     * {@inheritDoc} Then it waits up to two seconds for running requests, so that a lock that was just closed is
+     * released.
+     */
     @Override
     public void close() {
         client.close();
@@ -135,9 +155,13 @@ public final class KvorumClient implements Client {
         rpc.scheduler().close();
     }
 
-    /** The options of a client. Not thread-safe. */
+    /**
+     * The options of a client. Not thread-safe. An option that has one value takes the last one. Those that could seem
+     * to add up, such as the endpoints, throw an {@link IllegalStateException} if they are set twice for one client.
+     */
     public static final class Builder {
         private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
+        private static final String ONE_LOGIN = "use either a user or a token";
 
         private List<String> endpoints = List.of();
         private String domain = "";
@@ -156,8 +180,19 @@ public final class KvorumClient implements Client {
         private @Nullable KeyStore trustStore;
         private @Nullable SSLContext sslContext;
         private @Nullable Executor executor;
+        private final List<CallInterceptor> interceptors = new ArrayList<>();
+
+        /** The values that were set since the last client was made, by the rule that permits only one. */
+        private final Map<String, Object> given = new HashMap<>();
 
         private Builder() {}
+
+        private void once(String rule, Object value) {
+            var before = given.putIfAbsent(rule, value);
+            if (before != null && !before.equals(value)) {
+                throw new IllegalStateException("a second call would replace the first one: " + rule);
+            }
+        }
 
         /** Sets the members to connect to; see {@link #endpoints(List)}. */
         public Builder endpoints(String... members) {
@@ -172,11 +207,13 @@ public final class KvorumClient implements Client {
          * @throws IllegalArgumentException if one is malformed
          */
         public Builder endpoints(List<String> members) {
-            endpoints = members.stream()
+            var all = members.stream()
                     .flatMap(each -> Stream.of(each.split(",", -1)))
                     .map(String::strip)
                     .toList();
-            endpoints.forEach(Dialer::check);
+            all.forEach(Dialer::check);
+            once("pass all endpoints in one call", all);
+            endpoints = all;
             return this;
         }
 
@@ -188,6 +225,7 @@ public final class KvorumClient implements Client {
          * @param name the suffix of the service names, as with {@code --discovery-srv-name}; may be empty
          */
         public Builder discoverySrv(String srvDomain, String name) {
+            once("use one domain", List.of(srvDomain, name));
             domain = srvDomain;
             serviceName = name;
             return this;
@@ -211,6 +249,7 @@ public final class KvorumClient implements Client {
 
         /** Authenticates as this user, and does so again whenever the token has expired. */
         public Builder user(String name, String password) {
+            once(ONE_LOGIN, "user");
             credentials = new Credentials(name, password, "");
             return this;
         }
@@ -220,6 +259,7 @@ public final class KvorumClient implements Client {
             if (!token.matches("[ -~]*")) {
                 throw new IllegalArgumentException("a token must be printable ASCII, without a line break at its end");
             }
+            once(ONE_LOGIN, "token");
             credentials = new Credentials("", "", token);
             return this;
         }
@@ -229,6 +269,7 @@ public final class KvorumClient implements Client {
          * is the JVM's trust store. A changed file is used for the next connection.
          */
         public Builder trustedCa(Path file) {
+            once("put all CAs into one file", file);
             authorities = file.toString();
             return this;
         }
@@ -253,6 +294,7 @@ public final class KvorumClient implements Client {
 
         /** Sets the certificate authorities that issued the members' certificates, instead of {@link #trustedCa}. */
         public Builder trustStore(KeyStore store) {
+            once("put all CAs into one store", store);
             trustStore = store;
             return this;
         }
@@ -281,7 +323,8 @@ public final class KvorumClient implements Client {
 
         /**
          * Sets the executor that completes futures and calls listeners, for example one of virtual threads. It must not
-         * run tasks on the calling thread. The client does not shut it down.
+         * run tasks on the calling thread. The client does not shut it down. The notices of losses and of the
+         * connection state have threads of their own.
          */
         public Builder executor(Executor threads) {
             executor = threads;
@@ -311,6 +354,14 @@ public final class KvorumClient implements Client {
             }
             pingInterval = notNegative(interval);
             pingTimeout = notNegative(responseTimeout);
+            return this;
+        }
+
+        /**
+         * Adds a hook around each call. Several ones start in the order in which they were added, and end in reverse.
+         */
+        public Builder interceptor(CallInterceptor interceptor) {
+            interceptors.add(Objects.requireNonNull(interceptor, "interceptor"));
             return this;
         }
 
@@ -362,11 +413,14 @@ public final class KvorumClient implements Client {
             }
             var scheduler = connector.scheduler();
             var seeds = seeds(endpoints, domain, serviceName, isSecure());
-            var first = new ArrayList<>(seeds.get());
-            // so that the clients of a cluster do not all use its first member
-            Collections.rotate(first, scheduler.random().nextInt(first.size()));
-            var balancer = new Balancer(first, connector, Balancer.Policy.PICK_FIRST);
-            var rpc = new RpcClient(balancer, credentials, scheduler);
+            var hooks = List.copyOf(interceptors);
+            given.clear();
+            var balancer = new Balancer(seeds.get(), connector, Balancer.Policy.PICK_FIRST);
+            var rpc = new RpcClient(
+                    balancer,
+                    credentials,
+                    scheduler,
+                    hooks.isEmpty() ? null : (method, metadata) -> new InterceptedCall(hooks, method, metadata));
             if (!syncInterval.isZero()) {
                 balancer.sync(
                         syncInterval,

@@ -5,7 +5,7 @@
  * each configuration with the factory PID {@code org.kvorum.client} registers a client as a service.
  */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.kvorum.client;
 

@@ -31,6 +31,11 @@ final class ClientJvm {
             throws URISyntaxException {
         var own = Path.of(
                 program.getProtectionDomain().getCodeSource().getLocation().toURI());
+        return command(options, own, program.getName(), arguments);
+    }
+
+    /** Returns the command for a class or a source file, with a further directory on the class path. */
+    static ProcessBuilder command(List<String> options, Path own, String program, Object... arguments) {
         var words = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -38,7 +43,7 @@ final class ClientJvm {
                 "-cp",
                 String.join(File.pathSeparator, jars()) + File.pathSeparator + own));
         words.addAll(options);
-        words.add(program.getName());
+        words.add(program);
         Stream.of(arguments).map(String::valueOf).forEach(words::add);
         return new ProcessBuilder(words);
     }

@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.itests.client.ClientContract.await;
 import static org.kvorum.itests.client.ClientContract.failure;
 
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -25,21 +21,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.ErrorCode;
-import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLock;
-import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.WatchRequest;
@@ -54,62 +41,12 @@ import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.Relay;
 
-/**
- * After a fault, the client works again, holds nothing that was abandoned, and lets nothing slow block the rest. Each
- * test has its own server. A {@link Relay} in front of it stands for one member.
- */
-@Execution(ExecutionMode.CONCURRENT)
-abstract class FaultContract {
-    /** Longer than a test may take, so nothing passes because a lease expires or a request times out. */
-    private static final Duration FOREVER = Duration.ofHours(1);
-
+/** After a fault, the client works again, holds nothing that was abandoned, and lets nothing slow block the rest. */
+abstract class FaultContract extends ServerPerTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final LockRequest LOCK = LockRequest.of("lock").ttl(FOREVER);
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Heard heard = new Heard();
-    private Path directory;
-    private Server server;
-
-    /** A client without faults. */
-    private KvorumClient direct;
-
-    private KvClient kv;
-
-    /** Returns whether the server is real etcd. */
-    abstract boolean isEtcd();
-
-    @BeforeEach
-    void start(@TempDir Path temporary) {
-        directory = temporary;
-        server = closing(new Server(isEtcd(), directory, "http://127.0.0.1:PORT"));
-        direct = connect(server.url());
-        kv = direct.keyValue();
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        for (var resource : resources) {
-            resource.close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closing(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
-    private Relay relay() throws IOException {
-        return closing(new Relay(server.url()));
-    }
-
-    private static KvorumClient.Builder builder(String... endpoints) {
-        return KvorumClient.builder().endpoints(endpoints).timeout(FOREVER);
-    }
-
-    private KvorumClient connect(String... endpoints) {
-        return closing(builder(endpoints).connect());
-    }
 
     /** Returns a client that uses the first relay, and can fail over to the second. */
     private KvorumClient connectPreferring(Relay first, Relay second) {
@@ -120,16 +57,8 @@ abstract class FaultContract {
         return client;
     }
 
-    private long count(String prefix) {
-        return kv.get(Get.prefix(prefix).countOnly()).join().count();
-    }
-
     private static boolean succeeds(CompletableFuture<?> call) {
         return call.handle((result, failure) -> failure == null).join();
-    }
-
-    private static CompletableFuture<Void> all(int count, IntFunction<CompletableFuture<?>> call) {
-        return CompletableFuture.allOf(IntStream.range(0, count).mapToObj(call).toArray(CompletableFuture<?>[]::new));
     }
 
     @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Codec;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvEntry;
@@ -27,9 +28,12 @@ import org.kvorum.client.ClusterAdmin;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.recipe.Candidacy;
 import org.kvorum.client.recipe.CompareAndSet;
+import org.kvorum.client.recipe.DistributedReadWriteLock;
+import org.kvorum.client.recipe.DistributedSemaphore;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
+import org.kvorum.client.recipe.Stm;
 
 /** The code that docs/extend/client.md shows. */
 @SuppressWarnings("try") // a registration is held and not asked anything
@@ -131,6 +135,55 @@ final class PageTest {
             candidacy.close();
             worker.stopped.get();
             watching.close();
+        }
+    }
+
+    @Test
+    void usesTheRecipes() throws Exception {
+        var measured = new LinkedBlockingQueue<String>();
+        var builder = KvorumClient.builder().endpoints(server.url()).interceptor(call -> {
+            call.setHeader("traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
+            call.onEnd(status -> measured.add(call.method() + " " + status));
+        });
+        try (var client = builder.connect()) {
+            var kv = client.keyValue();
+            var sync = client.sync();
+            var ttl = Duration.ofSeconds(10);
+
+            Codec<Long> number = Codec.text(String::valueOf, Long::valueOf);
+            sync.put("stock", 12L, number);
+            long stock = sync.get("stock", number).orElse(0L);
+
+            var catalog = new DistributedReadWriteLock(client, "catalog", ttl);
+            var exports = new DistributedSemaphore(client, "exports", 3, ttl);
+            try (var reading = catalog.readLock().join();
+                    var permit = exports.acquire().join()) {
+                kv.txn(Txn.when(reading.condition(), permit.condition()).then(Put.of("exported", "yes")))
+                        .join();
+            }
+
+            try (var stream = client.sync().watch(WatchRequest.key("heartbeat"));
+                    var candidacy = new Election(client, "primary").whileLeader("node1", ttl, leadership -> {
+                        while (true) {
+                            client.sync().txn(Txn.when(leadership.condition()).then(Put.of("heartbeat", "node1")));
+                            Thread.sleep(1000);
+                        }
+                    })) {
+                assertThat(stream.iterator().next().events()).hasSize(1);
+            }
+
+            var conf = PrefixCache.open(client, "conf/").join();
+            conf.awaitRevision(kv.put("conf/limit", "30").join().revision()).join();
+            String limit = conf.get("conf/limit").orElseThrow().text();
+
+            Stm.run(client, txn -> {
+                txn.put("alice", txn.get("alice", number).orElse(0L) - 10, number);
+                txn.put("bob", txn.get("bob", number).orElse(0L) + 10, number);
+            });
+
+            assertThat(List.of(stock, limit, sync.get("bob", number).orElseThrow()))
+                    .isEqualTo(List.of(12L, "30", 10L));
+            assertThat(measured).contains("etcdserverpb.KV/Put OK");
         }
     }
 

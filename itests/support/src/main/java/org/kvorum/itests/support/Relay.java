@@ -111,6 +111,11 @@ public final class Relay implements AutoCloseable {
         return calls.get();
     }
 
+    /** Returns the number of calls that are running. */
+    public int streams() {
+        return links.stream().mapToInt(link -> link.streams.size()).sum();
+    }
+
     /** Returns the number of calls that were above the limit of streams. */
     public int excessCalls() {
         return excessCalls.get();

@@ -17,7 +17,8 @@ public interface HeldLease extends AutoCloseable {
     /**
      * Returns a future that completes when the lease is lost: another client revoked it, renewals failed for so long
      * that it may have expired, or the cluster was restored. It is not renewed afterwards. Never completes if the lease
-     * is closed first.
+     * is closed first. Each call returns a future whose stages get their own thread, so no blocked listener delays
+     * them.
      */
     CompletableFuture<Void> lost();
 

@@ -23,4 +23,9 @@ public record KvEntry(Bytes key, Bytes value, long createRevision, long modRevis
     public String text() {
         return value.toStringUtf8();
     }
+
+    /** Returns the decoded value. */
+    public <T> T value(Codec<T> codec) {
+        return codec.decode(value);
+    }
 }

@@ -22,6 +22,11 @@ public record Put(Bytes key, Bytes value, long lease, boolean previous) implemen
         return of(Bytes.utf8(key), Bytes.utf8(value));
     }
 
+    /** Returns a request to write an encoded value, without a lease. */
+    public static <T> Put of(String key, T value, Codec<T> codec) {
+        return of(Bytes.utf8(key), codec.encode(value));
+    }
+
     /** Returns a copy of this request that attaches the key to a lease. */
     public Put lease(long id) {
         return new Put(key, value, id, previous);

@@ -51,6 +51,16 @@ public final class SyncClient {
         return await(client.keyValue().get(key));
     }
 
+    /** Reads and decodes the value of one key. */
+    public <T> Optional<T> get(String key, Codec<T> codec) throws InterruptedException {
+        return get(key).map(entry -> entry.value(codec));
+    }
+
+    /** Encodes and writes the value of one key. */
+    public <T> PutResult put(String key, T value, Codec<T> codec) throws InterruptedException {
+        return put(Put.of(key, value, codec));
+    }
+
     /** See {@link KvClient#put(Put)}. */
     public PutResult put(Put request) throws InterruptedException {
         return await(client.keyValue().put(request));
@@ -74,6 +84,14 @@ public final class SyncClient {
     /** See {@link KvClient#txn(Txn)}. */
     public TxnResult txn(Txn request) throws InterruptedException {
         return await(client.keyValue().txn(request));
+    }
+
+    /**
+     * Starts a watch whose changes the caller takes in a loop. Returns when a member has accepted it, so it reports
+     * every later write of any client. That wait has no time limit.
+     */
+    public SyncWatch watch(WatchRequest request) throws InterruptedException {
+        return SyncWatch.open(client.watch(), request);
     }
 
     /** See {@link Leases#hold(Duration)}. */
@@ -119,6 +137,12 @@ public final class SyncClient {
                 .limit(limit);
     }
 
+    /** Returns the error of an iterator that was interrupted, and keeps the interrupt. */
+    static KvorumException interrupted() {
+        Thread.currentThread().interrupt();
+        return new KvorumException(ErrorCode.REQUEST_CANCELED, "the thread was interrupted").withStackTrace();
+    }
+
     private final class Pages implements Iterator<KvEntry> {
         private Optional<Get> next;
         private Iterator<KvEntry> page = Collections.emptyIterator();
@@ -135,9 +159,7 @@ public final class SyncClient {
                     next = next.get().nextPage(result);
                     page = result.entries().iterator();
                 } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    throw new KvorumException(ErrorCode.REQUEST_CANCELED, "the thread was interrupted")
-                            .withStackTrace();
+                    throw interrupted();
                 }
             }
             return page.hasNext();

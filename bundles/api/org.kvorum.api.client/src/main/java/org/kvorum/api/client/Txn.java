@@ -2,6 +2,7 @@
 package org.kvorum.api.client;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A transaction: runs one of two branches atomically, as one revision.
@@ -22,13 +23,17 @@ public record Txn(List<TxnCondition> conditions, List<Op> success, List<Op> fail
         return new Txn(List.of(conditions), List.of(), List.of());
     }
 
-    /** Returns this transaction with the operations to run if all conditions hold. */
+    /** Returns this transaction with further operations to run if all conditions hold. */
     public Txn then(Op... ops) {
-        return new Txn(conditions, List.of(ops), failure);
+        return new Txn(conditions, append(success, ops), failure);
     }
 
-    /** Returns this transaction with the operations to run if a condition does not hold. */
+    /** Returns this transaction with further operations to run if a condition does not hold. */
     public Txn otherwise(Op... ops) {
-        return new Txn(conditions, success, List.of(ops));
+        return new Txn(conditions, success, append(failure, ops));
+    }
+
+    private static List<Op> append(List<Op> branch, Op... ops) {
+        return Stream.concat(branch.stream(), Stream.of(ops)).toList();
     }
 }

@@ -55,12 +55,20 @@ public record WatchRequest(List<KeyRange> keys, long startRevision, boolean puts
 
     /** Returns a copy of this request that reports only puts. */
     public WatchRequest putsOnly() {
+        requireReported(puts);
         return new WatchRequest(keys, startRevision, true, false, previous);
     }
 
     /** Returns a copy of this request that reports only deletes. */
     public WatchRequest deletesOnly() {
+        requireReported(deletes);
         return new WatchRequest(keys, startRevision, false, true, previous);
+    }
+
+    private static void requireReported(boolean reported) {
+        if (!reported) {
+            throw new IllegalStateException("putsOnly and deletesOnly exclude each other; to watch both, call neither");
+        }
     }
 
     /** Returns a copy of this request that also reports the previous entries. */

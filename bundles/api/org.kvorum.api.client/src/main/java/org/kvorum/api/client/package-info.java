@@ -8,7 +8,7 @@
  * <p>A request that is rejected, or whose outcome is unknown, completes its future with {@link KvorumException}.
  */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.kvorum.api.client;
 

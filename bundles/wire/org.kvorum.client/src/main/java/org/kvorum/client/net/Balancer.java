@@ -5,15 +5,22 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +31,7 @@ import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.Futures;
 
 /**
@@ -44,6 +52,14 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     private static final long REPLACEABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long CLOSE_MILLIS = 200;
+    /** The delay before a return to the preferred member. It grows while returns fail, so that they settle. */
+    private static final Backoff RETURN_DELAY = new Backoff(Duration.ofSeconds(10), Duration.ofHours(1));
+
+    /** A return has failed if the member does not serve a call within this time. */
+    private static final long RETURN_TRIAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How long a member that has failed its probe is left alone. */
+    private static final long UNFIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final MemberConnector connector;
     private final Scheduler scheduler;
@@ -64,6 +80,12 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     private int turn;
     private final AtomicLong outages = new AtomicLong();
     private boolean failFast;
+    private final List<Consumer<Predicate<RpcChannel>>> moveListeners = new CopyOnWriteArrayList<>();
+    private Runnable onTrouble = () -> {};
+    private @Nullable Function<RpcChannel, CompletableFuture<Boolean>> fitness;
+    private boolean returning;
+    private int failedReturns;
+    private OptionalLong returnedAt = OptionalLong.empty();
     private boolean early;
     private boolean started;
     private boolean closed;
@@ -94,6 +116,9 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         int failures;
         long avoidedUntil;
         long attemptedAt;
+        /** The client prefers the member with the lowest one. Each client draws its own, so clients spread evenly. */
+        double rank;
+
         String problem = "no response yet";
 
         Subchannel(String endpoint, List<SocketAddress> addresses, long now) {
@@ -134,6 +159,108 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     /** Also connects to members that have not joined their cluster, for diagnostics. Call it before the first call. */
     public synchronized void connectEarly() {
         early = true;
+    }
+
+    /**
+     * Gives the members a random order, and returns to the first one that works after each failover. Otherwise, a
+     * rolling restart would leave all clients on one member. Call it before the first call.
+     *
+     * @param probe completes with whether the member behind a channel can serve this client
+     * @param trouble runs after a member has failed; must not block
+     */
+    public synchronized void spread(Function<RpcChannel, CompletableFuture<Boolean>> probe, Runnable trouble) {
+        fitness = probe;
+        onTrouble = trouble;
+        subchannels.forEach(each -> each.rank = scheduler.random().nextDouble());
+        subchannels.sort(Comparator.comparingDouble(each -> each.rank));
+    }
+
+    @Override
+    public void onMove(Consumer<Predicate<RpcChannel>> listener) {
+        moveListeners.add(listener);
+    }
+
+    /** Returns a subchannel that was found later, with a rank above a limit. */
+    private Subchannel newSubchannel(String endpoint, List<SocketAddress> addresses, double rankMin) {
+        var subchannel = new Subchannel(endpoint, addresses, scheduler.nanos());
+        subchannel.rank = fitness == null ? 0 : scheduler.random().nextDouble(rankMin, 1);
+        return subchannel;
+    }
+
+    private synchronized void returnLater() {
+        if (fitness != null && !returning && !closed && subchannels.size() > 1) {
+            returning = true;
+            scheduler.schedule(RETURN_DELAY.jittered(failedReturns, scheduler.random()), this::tryToReturn);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void tryToReturn() {
+        Subchannel best;
+        RpcChannel channel;
+        boolean inUse;
+        synchronized (this) {
+            best = subchannels.stream()
+                    .filter(this::isPreferable)
+                    .min(Comparator.comparingDouble(each -> each.rank))
+                    .orElse(null);
+            channel = best == null ? null : best.connection;
+            inUse = channel == ready();
+        }
+        if (best == null || channel == null) {
+            endReturn();
+        } else if (inUse) {
+            moveStreams();
+            endReturn();
+        } else {
+            var _ = Objects.requireNonNull(fitness)
+                    .apply(channel)
+                    .whenCompleteAsync(
+                            (fit, failure) -> {
+                                if (returnTo(best, channel, failure == null && fit)) {
+                                    moveStreams();
+                                }
+                                endReturn();
+                            },
+                            scheduler.internal());
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized boolean returnTo(Subchannel best, RpcChannel probed, boolean fit) {
+        if (!fit) {
+            best.avoidedUntil = scheduler.nanos() + UNFIT_NANOS;
+        } else if (best.connection == probed && subchannels.remove(best)) {
+            subchannels.addFirst(best);
+            returnedAt = OptionalLong.of(scheduler.nanos());
+            return true;
+        }
+        return false;
+    }
+
+    /** Tries again while a better member is connected. One that connects later starts the next attempt. */
+    private synchronized void endReturn() {
+        returning = false;
+        var ready = subchannels.stream().filter(Subchannel::isReady).toList();
+        if (ready.stream().anyMatch(each -> each.rank < ready.getFirst().rank)) {
+            returnLater();
+        }
+    }
+
+    private void moveStreams() {
+        moveListeners.forEach(listener -> listener.accept(this::isSpare));
+    }
+
+    /** A connection that takes no new calls is not spare: it may be full of streams, which would fill the next one. */
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized boolean isSpare(RpcChannel channel) {
+        return channel != ready()
+                && subchannels.stream().anyMatch(each -> each.isReady() && each.connection == channel);
+    }
+
+    private void countFailedReturn() {
+        returnedAt.ifPresent(at -> failedReturns = scheduler.nanos() - at < RETURN_TRIAL_NANOS ? failedReturns + 1 : 0);
+        returnedAt = OptionalLong.empty();
     }
 
     /** Returns the error for calls that must not wait for a connection; {@code null} if they may. */
@@ -183,7 +310,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         var known = endpoints();
         for (var endpoint : wanted) {
             if (!known.contains(endpoint)) {
-                subchannels.add(new Subchannel(endpoint, List.of(), scheduler.nanos()));
+                subchannels.add(newSubchannel(endpoint, List.of(), 0));
             }
         }
         if (started) {
@@ -269,7 +396,10 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     public synchronized void avoid(RpcChannel channel) {
         for (var failed : List.copyOf(subchannels)) {
             if (failed.connection != null && failed.connection == channel) {
+                countFailedReturn();
                 demote(failed);
+                scheduler.internal().execute(onTrouble);
+                returnLater();
                 if (policy == Policy.PICK_FIRST
                         && subchannels.stream().noneMatch(this::isPreferable)
                         && scheduler.nanos() - failed.attemptedAt >= REPLACEABLE_NANOS) {
@@ -359,6 +489,8 @@ public final class Balancer implements ChannelSource, AutoCloseable {
             // so that the clients of a cluster do not all use the same member
             Collections.rotate(added, scheduler.random().nextInt(added.size()));
         }
+        // The other addresses of a new name come after the one that was just drawn.
+        double rankMin = subchannel.addresses.isEmpty() ? subchannel.rank : 0;
         if (!servers.contains(subchannel.addresses)) {
             if (added.isEmpty()) {
                 // A connection that works stays, even if its address has left the DNS.
@@ -372,7 +504,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         int place = (int) subchannels.stream()
                 .takeWhile(each -> scheduler.nanos() - each.avoidedUntil >= 0)
                 .count();
-        added.forEach(server -> subchannels.add(place, new Subchannel(subchannel.endpoint, server, scheduler.nanos())));
+        added.forEach(server -> subchannels.add(place, newSubchannel(subchannel.endpoint, server, rankMin)));
         if (!added.isEmpty()) {
             connectOthersLater();
         }
@@ -405,6 +537,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
             subchannel.unreachable = false;
             subchannel.failures = 0;
             served = List.copyOf(waiting);
+            returnLater();
         }
         var _ = connection.closed().thenRun(() -> closed(connection));
         var _ = connection.unusable().thenAccept(problem -> lost(subchannel, connection, problem));
@@ -423,6 +556,10 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     private synchronized void lost(Subchannel subchannel, MemberConnector.Channel connection, String problem) {
         if (subchannel.connection == connection) {
             subchannel.connection = null;
+            if (!closed) {
+                scheduler.internal().execute(onTrouble);
+            }
+            returnLater();
             subchannel.problem = problem;
             if (subchannels.stream().noneMatch(Subchannel::isReady)) {
                 outages.incrementAndGet();
@@ -439,6 +576,9 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         if (subchannel.connection == null && !closed) {
             subchannel.problem = String.valueOf(Futures.unwrap(failure).getMessage());
             subchannel.unreachable = true;
+            if (subchannels.stream().allMatch(each -> each.unreachable)) {
+                scheduler.internal().execute(onTrouble);
+            }
             reconnect(subchannel);
             demote(subchannel);
             var refusal = refusal();

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.recipe;
 
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.HeldLock;
@@ -25,24 +25,30 @@ public final class Candidacy implements AutoCloseable {
     private final Client client;
     private final ClientRuntime runtime;
     private final LockRequest request;
-    private final Listener listener;
+    private final Function<HeldLock, Term> terms;
     private final CompletableFuture<KvorumException> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Calls the listener, and writes the fields below. */
+    /** Writes the fields below. It runs no code of the application, which therefore cannot delay it. */
     private final Executor serial;
 
     private volatile CompletableFuture<HeldLock> campaign = new CompletableFuture<>();
-    private volatile @Nullable HeldLock leadership;
+    private volatile @Nullable Term term;
     private int failures;
 
-    /** Is notified when the candidate gains and loses leadership. The calls alternate, and never overlap. */
+    /**
+     * Is notified when the candidate gains and loses leadership. The calls alternate and do not overlap, unless
+     * {@link #elected} ignores an interrupt. For work that blocks, {@link Election#whileLeader} is simpler.
+     */
     @ConsumerType
     public interface Listener {
         /**
-         * Starts the work of the leader, and returns. Guard its writes with {@link HeldLock#condition()}. If this
-         * method throws, the candidate resigns and campaigns again.
+         * Starts the work of the leader. Guard its writes with {@link HeldLock#condition()}. If this method throws, the
+         * candidate resigns and campaigns again.
+         *
+         * <p>If it is still running when the leadership ends, its thread is interrupted. If it has not returned 100 ms
+         * later, {@link #deposed} is called meanwhile, and once more when it has returned.
          */
         void elected(HeldLock leadership);
 
@@ -53,12 +59,20 @@ public final class Candidacy implements AutoCloseable {
         void deposed();
     }
 
-    Candidacy(Client client, LockRequest request, Listener listener) {
+    /** The work of a leader; see {@link Election#whileLeader}. */
+    @ConsumerType
+    @FunctionalInterface
+    public interface Job {
+        /** Works until the thread is interrupted. Guard the writes with {@link HeldLock#condition()}. */
+        void run(HeldLock leadership) throws Exception;
+    }
+
+    Candidacy(Client client, LockRequest request, Function<HeldLock, Term> terms) {
         this.client = client;
         this.runtime = ClientRuntime.of(client);
         this.request = request;
-        this.listener = Objects.requireNonNull(listener, "listener");
-        this.serial = new SerialExecutor(runtime.scheduler().listeners());
+        this.terms = terms;
+        this.serial = new SerialExecutor(runtime.scheduler().internal());
     }
 
     Candidacy start() {
@@ -68,8 +82,8 @@ public final class Candidacy implements AutoCloseable {
 
     /** Returns whether this candidate is the leader, as far as it knows; see {@link HeldLock#isHeld()}. */
     public boolean isLeader() {
-        var lock = leadership;
-        return lock != null && lock.isHeld();
+        var current = term;
+        return current != null && current.isLeading();
     }
 
     /**
@@ -84,7 +98,7 @@ public final class Candidacy implements AutoCloseable {
         if (closed.get()) {
             return;
         }
-        campaign = client.locks().lock(request);
+        campaign = ClientFuture.internal(client.locks().lock(request));
         var _ = campaign.whenCompleteAsync(
                 (lock, failure) -> {
                     if (failure == null) {
@@ -115,57 +129,45 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality")
     private void lead(HeldLock lock) {
         if (closed.get() || !lock.isHeld()) {
             lock.close();
             campaignAgain();
             return;
         }
-        leadership = lock;
-        Runnable resign = () -> {
-            if (leadership == lock) {
-                depose();
-                if (runtime.closed().isEmpty()) {
-                    lock.close();
-                }
-                campaignAgain();
-            }
-        };
-        var _ = lock.lost().thenRunAsync(resign, serial);
-        if (call(() -> listener.elected(lock))) {
-            failures = 0;
-        } else {
-            resign.run();
-        }
+        var next = terms.apply(lock);
+        term = next;
+        var _ = next.over()
+                .thenAcceptAsync(
+                        failed -> {
+                            failures = failed ? failures : 0;
+                            if (runtime.closed().isEmpty()) {
+                                lock.close();
+                            }
+                            campaignAgain();
+                        },
+                        serial);
+        next.start();
     }
 
-    private void depose() {
-        leadership = null;
-        var _ = call(listener::deposed);
-    }
-
-    private boolean call(Runnable listening) {
-        try {
-            listening.run();
-            return true;
-        } catch (RuntimeException | Error e) {
-            Errors.log("the listener of the election " + request.name().toStringUtf8() + " failed", e);
-            return false;
-        }
-    }
-
-    /** Leaves the election. Completes when a leader was deposed and has released its leadership. */
+    /** Leaves the election. Completes when a leader has stopped its work and has released its leadership. */
     public CompletableFuture<Void> release() {
         if (!closed.getAndSet(true)) {
-            // A listener that blocks must not keep the leadership for ever.
-            var limit = runtime.scheduler().schedule(request.ttl(), this::withdraw);
-            serial.execute(() -> {
-                if (leadership != null) {
-                    depose();
-                }
-                limit.cancel();
+            var withdrawn = new CompletableFuture<Void>();
+            runtime.finishBeforeClose(withdrawn);
+            Runnable withdraw = () -> {
                 withdraw();
+                withdrawn.complete(null);
+            };
+            // Work that does not stop must not keep the leadership for ever.
+            var limit = runtime.scheduler().schedule(request.ttl(), withdraw);
+            serial.execute(() -> {
+                var current = term;
+                var stopped = current == null ? CompletableFuture.completedFuture(false) : current.stop();
+                var _ = stopped.thenRun(() -> {
+                    limit.cancel();
+                    withdraw.run();
+                });
             });
         }
         return ClientFuture.of(resigned.copy(), runtime.scheduler());

@@ -4,10 +4,12 @@ package org.kvorum.client.recipe;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.GetResult;
@@ -22,6 +24,7 @@ import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.client.spi.LockQueue;
 
 /**
@@ -62,7 +65,28 @@ public final class Election {
      * @param ttl the TTL of the lease: how long failover takes if this process dies
      */
     public Candidacy campaign(String value, Duration ttl, Candidacy.Listener listener) {
-        return new Candidacy(client, request(value, ttl), listener).start();
+        Objects.requireNonNull(listener, "listener");
+        return candidacy(request(value, ttl), listener::elected, listener::deposed);
+    }
+
+    /**
+     * Runs a job whenever this client is the leader, until the result is closed. The job gets its own virtual thread,
+     * which is interrupted when the leadership is lost or in doubt, or the result is closed. It is in doubt when the
+     * lease could not be renewed for 95 % of its TTL, so before the cluster can elect another leader.
+     *
+     * <p>If the job returns or throws, the candidate resigns and campaigns again. Two runs never overlap in one
+     * candidacy.
+     *
+     * @param value what others learn about the leader, such as its address
+     * @param ttl the TTL of the lease: how long failover takes if this process dies
+     */
+    public Candidacy whileLeader(String value, Duration ttl, Candidacy.Job job) {
+        return candidacy(request(value, ttl), Objects.requireNonNull(job, "job"), null);
+    }
+
+    private Candidacy candidacy(LockRequest request, Candidacy.Job work, @Nullable Runnable deposed) {
+        var runtime = ClientRuntime.of(client);
+        return new Candidacy(client, request, leadership -> new Term(runtime, leadership, work, deposed)).start();
     }
 
     private LockRequest request(String value, Duration ttl) {

@@ -2,7 +2,9 @@
 package org.kvorum.client.recipe;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,8 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Codec;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
@@ -27,8 +31,8 @@ import org.kvorum.client.spi.ClientRuntime;
 
 /**
  * An in-memory copy of all keys with a prefix, which a watch keeps current. It always shows the state of one revision.
- * While no member is reachable, that is the last one that it has seen. After a compaction or a restore, it reads the
- * keys again; only a restore can decrease its revision.
+ * While no member is reachable, that is the last one that it has seen, and {@link #isStale()} says so. After a
+ * compaction or a restore, it reads the keys again; only a restore can decrease its revision.
  */
 public final class PrefixCache implements AutoCloseable {
     private static final int PAGE_KEYS = 1000;
@@ -39,6 +43,7 @@ public final class PrefixCache implements AutoCloseable {
     private final ClientRuntime runtime;
     private final KeyRange keys;
     private final WatchListener listener;
+    private final CacheProgress progress;
     private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
     private final CompletableFuture<KvorumException> ended = new CompletableFuture<>();
 
@@ -47,6 +52,7 @@ public final class PrefixCache implements AutoCloseable {
 
     private long revision;
     private int failures;
+    private boolean reloading = true;
     private @Nullable Changes changes;
     private @Nullable KvorumException end;
 
@@ -54,6 +60,7 @@ public final class PrefixCache implements AutoCloseable {
         this.client = client;
         this.runtime = ClientRuntime.of(client);
         this.keys = keys;
+        this.progress = new CacheProgress(client, keys, this::compare);
         this.listener = listener.apply(this);
     }
 
@@ -83,6 +90,7 @@ public final class PrefixCache implements AutoCloseable {
     /** Opens a cache whose listener reads it. */
     static PrefixCache start(Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
         var cache = new PrefixCache(client, keys, listener);
+        cache.progress.start();
         var _ = cache.ready.exceptionally(failure -> {
             cache.close();
             return cache;
@@ -100,7 +108,12 @@ public final class PrefixCache implements AutoCloseable {
         return Optional.ofNullable(current().get(Bytes.utf8(key)));
     }
 
-    /** Returns all entries in the order of their keys. Throws as {@link #get} does. */
+    /** Returns the decoded value of a key. Each call decodes it. Throws as {@link #get(String)} does. */
+    public <T> Optional<T> get(String key, Codec<T> codec) {
+        return get(key).map(entry -> entry.value(codec));
+    }
+
+    /** Returns all entries in the order of their keys. Throws as {@link #get(String)} does. */
     public synchronized List<KvEntry> entries() {
         return List.copyOf(current().values());
     }
@@ -110,7 +123,47 @@ public final class PrefixCache implements AutoCloseable {
         return List.copyOf(entries.values());
     }
 
-    /** Returns the revision of the last read or change. */
+    /**
+     * Completes when the cache shows this revision or a later one, for example that of the caller's own write. The
+     * revision need not have changed a key of the cache. There is no time limit; cancel the future to stop waiting. It
+     * fails if the cache ends. The cache's listener must not wait for it, because that delays further changes.
+     */
+    public CompletableFuture<Void> awaitRevision(long wanted) {
+        return progress.await(wanted);
+    }
+
+    /**
+     * Returns whether the cache may be out of date by more than the usual delay of a watch: from the time when the
+     * client is {@linkplain ConnectionState#DISCONNECTED disconnected} until the cache has caught up, while it reads
+     * the keys again, and after it has ended. Does not wait.
+     */
+    public boolean isStale() {
+        long current;
+        synchronized (this) {
+            if (end != null || reloading) {
+                return true;
+            }
+            current = revision;
+        }
+        return progress.isStale(current);
+    }
+
+    /** If no key is newer than the cache, and none is missing, the cache also shows the revision of the summary. */
+    private synchronized void compare(GetResult summary) {
+        if (!reloading
+                && revision < summary.revision()
+                && summary.count() == entries.size()
+                && summary.first().map(KvEntry::modRevision).orElse(0L) <= revision) {
+            advance(summary.revision());
+        }
+    }
+
+    private synchronized void advance(long to) {
+        revision = to;
+        progress.reached(to);
+    }
+
+    /** Returns the revision that the cache shows. */
     public synchronized long revision() {
         return revision;
     }
@@ -138,6 +191,7 @@ public final class PrefixCache implements AutoCloseable {
             return false;
         }
         end = reason;
+        progress.end(reason);
         stopWatching();
         return true;
     }
@@ -173,6 +227,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private synchronized void reload() {
+        reloading = true;
         stopWatching();
         runtime.afterBackoff(failures++, this::load);
     }
@@ -241,7 +296,8 @@ public final class PrefixCache implements AutoCloseable {
                 }
             }
             entries = found;
-            revision = at;
+            reloading = false;
+            advance(at);
         }
         if (!events.isEmpty()) {
             call(() -> listener.changed(at, events));
@@ -262,6 +318,9 @@ public final class PrefixCache implements AutoCloseable {
     private final class Changes implements WatchListener {
         private final Watch.Watching watching;
 
+        /** Keys that were created and deleted before the revision of the cache. Only the listener sees them. */
+        private final Map<Bytes, KvEntry> bygone = new HashMap<>();
+
         Changes(long from) {
             watching = client.watch().watch(WatchRequest.of(keys).from(from), this);
         }
@@ -273,12 +332,13 @@ public final class PrefixCache implements AutoCloseable {
                 if (changes != this) {
                     return;
                 }
+                var state = changedRevision <= revision ? bygone : entries;
                 for (var event : events) {
                     var key = event.entry().key();
-                    var old = event.isDelete() ? entries.remove(key) : entries.put(key, event.entry());
+                    var old = event.isDelete() ? state.remove(key) : state.put(key, event.entry());
                     withPrevious.add(new KeyEvent(event.kind(), event.entry(), Optional.ofNullable(old)));
                 }
-                revision = changedRevision;
+                advance(Math.max(revision, changedRevision));
                 failures = 0;
             }
             call(() -> listener.changed(changedRevision, withPrevious));

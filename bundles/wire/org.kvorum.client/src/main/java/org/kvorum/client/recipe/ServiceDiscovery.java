@@ -16,9 +16,13 @@ import org.kvorum.text.Json;
 /**
  * The live addresses of a service. An instance has the key {@code SERVICE/ADDRESS}, with a value as Go's package
  * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. As in Go, any other value is skipped.
+ *
+ * <p>The instances of {@code api/v2} are not those of {@code api}. If a key ends with the address in its value, the
+ * rest is the service. Go's clients may choose other keys; then the service is what precedes the last slash.
  */
 public final class ServiceDiscovery implements AutoCloseable {
     private final PrefixCache instances;
+    private final String service;
 
     /**
      * An instance of a service.
@@ -29,7 +33,8 @@ public final class ServiceDiscovery implements AutoCloseable {
      */
     public record Instance(String key, String address, String metadata) {}
 
-    private ServiceDiscovery(PrefixCache instances) {
+    private ServiceDiscovery(PrefixCache instances, String service) {
+        this.service = service;
         this.instances = instances;
     }
 
@@ -56,21 +61,40 @@ public final class ServiceDiscovery implements AutoCloseable {
      */
     public static CompletableFuture<ServiceDiscovery> open(
             Client client, String service, Consumer<List<String>> listener) {
-        return PrefixCache.start(
-                        client,
-                        KeyRange.prefix(Bytes.utf8(service + "/")),
-                        cache -> (revision, events) -> listener.accept(addresses(cache.lastEntries())))
-                .whenReady(ServiceDiscovery::new);
+        return PrefixCache.start(client, KeyRange.prefix(Bytes.utf8(service + "/")), cache -> (revision, events) -> {
+                    var touched = events.stream()
+                            .flatMap(event -> Stream.concat(Stream.of(event.entry()), event.previous().stream()));
+                    if (parse(service, touched).findAny().isPresent()) {
+                        listener.accept(addresses(service, cache.lastEntries()));
+                    }
+                })
+                .whenReady(cache -> new ServiceDiscovery(cache, service));
     }
 
-    /** Returns the addresses, in the order of their keys. Makes no request; throws as {@link PrefixCache#get} does. */
+    /**
+     * Returns the addresses, in the order of their keys. Makes no request; throws as {@link PrefixCache#get(String)}
+     * does.
+     */
     public List<String> addresses() {
-        return addresses(instances.entries());
+        return addresses(service, instances.entries());
     }
 
-    /** Returns the instances, in the order of their keys. Makes no request; throws as {@link PrefixCache#get} does. */
+    /**
+     * Returns the instances, in the order of their keys. Makes no request; throws as {@link PrefixCache#get(String)}
+     * does.
+     */
     public List<Instance> instances() {
-        return parse(instances.entries()).toList();
+        return parse(service, instances.entries().stream()).toList();
+    }
+
+    /** Returns whether the list may be out of date; see {@link PrefixCache#isStale()}. */
+    public boolean isStale() {
+        return instances.isStale();
+    }
+
+    /** Completes when the list shows this revision or a later one; see {@link PrefixCache#awaitRevision}. */
+    public CompletableFuture<Void> awaitRevision(long revision) {
+        return instances.awaitRevision(revision);
     }
 
     /** Returns {@link PrefixCache#ended()}. */
@@ -78,16 +102,23 @@ public final class ServiceDiscovery implements AutoCloseable {
         return instances.ended();
     }
 
-    private static List<String> addresses(List<KvEntry> entries) {
-        return parse(entries)
+    private static List<String> addresses(String service, List<KvEntry> entries) {
+        return parse(service, entries.stream())
                 .map(Instance::address)
                 .filter(address -> !address.isEmpty())
                 .distinct()
                 .toList();
     }
 
-    private static Stream<Instance> parse(List<KvEntry> entries) {
-        return entries.stream().flatMap(entry -> InstanceParser.parse(entry).stream());
+    private static Stream<Instance> parse(String service, Stream<KvEntry> entries) {
+        return entries.flatMap(entry -> InstanceParser.parse(entry).stream())
+                .filter(instance -> serviceOf(instance).equals(service));
+    }
+
+    private static String serviceOf(Instance instance) {
+        var key = instance.key();
+        var suffix = "/" + instance.address();
+        return key.substring(0, key.endsWith(suffix) ? key.length() - suffix.length() : key.lastIndexOf('/'));
     }
 
     /** Stops watching. */

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Recipes for common tasks, for any {@code org.kvorum.api.client.Client}: {@link ServiceDiscovery}, {@link Election},
- * {@link PrefixCache}, {@link Registration} and {@link CompareAndSet}. Locks are a service of the client itself. They
- * use the same keys and values as etcd's Go client, so the two interoperate. Thread-safe; nothing blocks.
+ * {@link PrefixCache}, {@link Registration}, {@link CompareAndSet}, {@link Stm}, {@link DistributedReadWriteLock} and
+ * {@link DistributedSemaphore}. Exclusive locks are a service of the client itself. They use the same keys and values
+ * as etcd's Go client, so the two interoperate. Thread-safe; only {@link Stm} blocks.
  */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.kvorum.client.recipe;
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
@@ -24,6 +25,7 @@ final class Attempt implements RequestStream, ResponseStream {
     private final ChannelSource channels;
     private final TokenCache tokens;
     private final ResponseStream responses;
+    private final Consumer<StatusCode> ended;
 
     /** Orders the requests. The fields below belong to it. */
     private final Executor serial = new SerialExecutor(Runnable::run);
@@ -40,6 +42,12 @@ final class Attempt implements RequestStream, ResponseStream {
     private boolean cancelled;
 
     Attempt(ChannelSource channels, TokenCache tokens, ResponseStream responses) {
+        this(channels, tokens, responses, _ -> {});
+    }
+
+    /** Creates a stream that reports its end, at least once. */
+    Attempt(ChannelSource channels, TokenCache tokens, ResponseStream responses, Consumer<StatusCode> ended) {
+        this.ended = ended;
         this.channels = channels;
         this.tokens = tokens;
         this.responses = responses;
@@ -60,7 +68,7 @@ final class Attempt implements RequestStream, ResponseStream {
                         serial.execute(() -> open(method, text.isEmpty() ? metadata : with(metadata, "token", text)));
                     } else if (!channel.isCancelled()) {
                         boolean ofLogin = !channel.isCompletedExceptionally() && Errors.isRetryable(failure);
-                        responses.fail(Errors.status(ofLogin ? loginFailure(failure) : failure));
+                        end(Errors.status(ofLogin ? loginFailure(failure) : failure));
                     }
                 });
         return this;
@@ -106,6 +114,11 @@ final class Attempt implements RequestStream, ResponseStream {
         return sent;
     }
 
+    /** Returns whether the stream uses a channel that matches. */
+    boolean isOn(Predicate<RpcChannel> matching) {
+        return isSent() && matching.test(channel.join());
+    }
+
     /** Returns whether the stream was opened with a token that is not used any more. */
     boolean hasOldToken() {
         return isSent() && !tokens.isCurrent(token);
@@ -118,6 +131,7 @@ final class Attempt implements RequestStream, ResponseStream {
             cancelled = true;
             reached = sent;
         }
+        ended.accept(StatusCode.CANCELED);
         channel.cancel(false);
         request(RequestStream::cancelled);
         return reached;
@@ -178,12 +192,18 @@ final class Attempt implements RequestStream, ResponseStream {
 
     @Override
     public void complete() {
+        ended.accept(StatusCode.OK);
         responses.complete();
     }
 
     @Override
     public void fail(RpcException error) {
         var _ = refused(error);
+        end(error);
+    }
+
+    private void end(RpcException error) {
+        ended.accept(error.code());
         responses.fail(error);
     }
 }

@@ -2,6 +2,8 @@
 package org.kvorum.client.rpc;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.RpcChannel;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -23,6 +25,12 @@ public interface ChannelSource {
 
     /** Records that the member behind a channel has not served a call, so that the next calls prefer another one. */
     default void avoid(RpcChannel channel) {}
+
+    /**
+     * Adds a listener that is called when the calls have moved to another member without a failure. It must not block,
+     * and receives a test for the channels that streams should leave.
+     */
+    default void onMove(Consumer<Predicate<RpcChannel>> listener) {}
 
     /** Returns the number of members that calls can go to. */
     default int size() {

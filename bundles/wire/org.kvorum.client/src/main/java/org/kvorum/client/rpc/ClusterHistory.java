@@ -18,6 +18,7 @@ import org.kvorum.bytes.wire.WireReader;
  * watches that are being created. Thread-safe.
  */
 public final class ClusterHistory {
+    private final Runnable served;
     private final List<Consumer<KvorumException>> listeners = new CopyOnWriteArrayList<>();
 
     /** This object's monitor guards all state. */
@@ -46,6 +47,16 @@ public final class ClusterHistory {
         }
     }
 
+    /** Creates an empty history. The action runs for each response that it examines, and must not block. */
+    public ClusterHistory(Runnable served) {
+        this.served = served;
+    }
+
+    /** Returns whether a response comes from the cluster that has served the client so far. */
+    public synchronized boolean isSameCluster(Bytes response) {
+        return clusterId == 0 || clusterId == WireReader.findNumber(1, WireReader.findMessageOrEmpty(1, response));
+    }
+
     /** Returns the current position. */
     public synchronized Position position() {
         return position;
@@ -64,6 +75,7 @@ public final class ClusterHistory {
      * @param linearizable whether the revision of the response must be at least that of this position
      */
     public void observe(Position sent, Bytes response, boolean linearizable) {
+        served.run();
         var header = WireReader.findMessageOrEmpty(1, response);
         long id = WireReader.findNumber(1, header);
         long revision = WireReader.findNumber(3, header);

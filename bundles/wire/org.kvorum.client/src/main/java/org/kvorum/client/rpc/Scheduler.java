@@ -42,6 +42,16 @@ public interface Scheduler extends Executor, Ticker, AutoCloseable {
         return this;
     }
 
+    /** Returns the executor for the notice of a loss. Each task may block, and waits for no other task. */
+    default Executor urgent() {
+        return this;
+    }
+
+    /** Returns the executor for jobs of the application, which may run for ever. Each gets a virtual thread. */
+    default Executor jobs() {
+        return listeners();
+    }
+
     /** Runs a task after the delay. It must not block. */
     Cancellable schedule(Duration delay, Runnable task);
 

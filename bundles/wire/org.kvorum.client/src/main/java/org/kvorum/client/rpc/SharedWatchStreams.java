@@ -12,16 +12,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.bytes.wire.WireWriter;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.Cancellable;
 
 /**
@@ -38,6 +41,8 @@ final class SharedWatchStreams implements WatchSource {
     private static final int SHARED_WATCHES_MIN = 32;
 
     private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(5);
+    private static final Backoff MOVE_BACKOFF = new Backoff(Duration.ofSeconds(2), Duration.ofHours(1));
+    private static final long ALL_WATCHES = -1;
     private static final String RESUME = "the watch must resume on another stream";
 
     private final RpcClient rpc;
@@ -49,6 +54,8 @@ final class SharedWatchStreams implements WatchSource {
 
     /** The streams that take new watches. */
     private final List<Shared> streams = new ArrayList<>();
+    /** All open streams. */
+    private final Set<Shared> open = new LinkedHashSet<>();
 
     SharedWatchStreams(RpcClient rpc, ClusterHistory history) {
         this.rpc = rpc;
@@ -84,6 +91,13 @@ final class SharedWatchStreams implements WatchSource {
         return history.position().revision();
     }
 
+    /** Moves the watches away from the channels that match. */
+    void leave(Predicate<RpcChannel> left) {
+        serial.execute(() -> List.copyOf(open).stream()
+                .filter(each -> !each.leaving && each.attempt.isOn(left))
+                .forEach(each -> each.leave(left, 0)));
+    }
+
     /** Returns the stream for a new watch. The token belongs to the stream, so one with an old token takes no more. */
     private Shared place() {
         streams.removeIf(each -> each.attempt.hasOldToken());
@@ -93,6 +107,7 @@ final class SharedWatchStreams implements WatchSource {
                         .isEmpty()) {
             var added = new Shared();
             streams.add(added);
+            open.add(added);
             return added;
         }
         return least.orElseThrow();
@@ -108,6 +123,11 @@ final class SharedWatchStreams implements WatchSource {
 
         Watcher(ResponseStream responses) {
             this.responses = responses;
+        }
+
+        /** Returns the {@code WatchCreateRequest}. */
+        Bytes request() {
+            return WireReader.findMessageOrEmpty(1, create);
         }
 
         @Override
@@ -142,6 +162,7 @@ final class SharedWatchStreams implements WatchSource {
         private @Nullable Watcher creating;
 
         private Cancellable timer = () -> {};
+        private boolean leaving;
         private boolean closed;
 
         Shared() {
@@ -191,6 +212,41 @@ final class SharedWatchStreams implements WatchSource {
             createNext();
         }
 
+        /**
+         * Lets the watches resume elsewhere, after they have learned the member's progress. Without that, a quiet one
+         * would resume at an old revision, which may be compacted. A member ignores the request while one of the
+         * watches is behind, so it is repeated.
+         */
+        void leave(Predicate<RpcChannel> left, int attempts) {
+            leaving = !closed && attempt.isOn(left);
+            if (!leaving) {
+                return;
+            }
+            streams.remove(this);
+            rpc.scheduler()
+                    .schedule(MOVE_BACKOFF.delay(attempts), () -> serial.execute(() -> leave(left, attempts + 1)));
+            if (creating == null && !created.isEmpty()) {
+                var key = WireReader.findBytes(
+                        1, created.values().iterator().next().request());
+                var _ = revision(key).thenAcceptAsync(this::requestProgress, serial);
+            }
+        }
+
+        /** A watch that starts in the future needs no progress, and prevents the response for the others. */
+        private void requestProgress(long revision) {
+            List.copyOf(created.values()).stream()
+                    .filter(watcher -> WireReader.findNumber(3, watcher.request()) > revision)
+                    .forEach(this::resume);
+            if (!closed) {
+                attempt.next(new WireWriter(2).bytesPresent(3, Bytes.EMPTY).toBytes());
+            }
+        }
+
+        private void resume(Watcher watcher) {
+            remove(watcher);
+            watcher.responses.fail(new RpcException(StatusCode.CANCELED, RESUME));
+        }
+
         void remove(Watcher watcher) {
             pending.remove(watcher);
             if (created.remove(watcher.id, watcher) && size() > 0) {
@@ -208,6 +264,7 @@ final class SharedWatchStreams implements WatchSource {
         private void close() {
             if (!closed) {
                 closed = true;
+                open.remove(this);
                 streams.remove(this);
                 timer.cancel();
                 attempt.cancelled();
@@ -236,12 +293,16 @@ final class SharedWatchStreams implements WatchSource {
                 creationEnded(id, message);
                 return;
             }
+            if (id == ALL_WATCHES) {
+                List.copyOf(created.values()).forEach(watcher -> deliver(watcher, message));
+                end(new RpcException(StatusCode.CANCELED, RESUME));
+                return;
+            }
             var watcher = created.get(id);
             if (watcher != null && watcher.responses.isReady()) {
                 deliver(watcher, message);
             } else if (watcher != null) {
-                remove(watcher);
-                watcher.responses.fail(new RpcException(StatusCode.CANCELED, RESUME));
+                resume(watcher);
             }
         }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +20,8 @@ import org.kvorum.api.client.StatusCode;
 import org.kvorum.concurrent.Cancellable;
 
 /**
- * One thread for the client's own tasks, and two bounded pools for code of the application. All threads end when they
- * are idle.
+ * One thread for the client's own tasks, two bounded pools for code of the application, and one without a bound for the
+ * notices of losses. All threads end when they are idle.
  */
 final class SystemScheduler implements Scheduler {
     private static final long IDLE_SECONDS = 10;
@@ -31,6 +32,15 @@ final class SystemScheduler implements Scheduler {
     private final @Nullable Executor application;
     private final ThreadPoolExecutor futures = pool("kvorum-client-future");
     private final ThreadPoolExecutor listeners = pool("kvorum-client-listener");
+    /** Not virtual threads: jobs that compute may occupy all their carriers. */
+    private final ThreadPoolExecutor urgent = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            threads("kvorum-client-loss"));
+
     private final ScheduledThreadPoolExecutor timers =
             new ScheduledThreadPoolExecutor(1, threads("kvorum-client-timer"), new ThreadPoolExecutor.DiscardPolicy());
 
@@ -98,6 +108,16 @@ final class SystemScheduler implements Scheduler {
         return task -> submit(task, listeners);
     }
 
+    @Override
+    public Executor urgent() {
+        return task -> urgent.execute(() -> SerialExecutor.run(task));
+    }
+
+    @Override
+    public Executor jobs() {
+        return task -> Thread.ofVirtual().name("kvorum-client-job").start(() -> SerialExecutor.run(task));
+    }
+
     private void submit(Runnable task, Executor pool) {
         Runnable logged = () -> SerialExecutor.run(task);
         try {
@@ -142,5 +162,6 @@ final class SystemScheduler implements Scheduler {
         // No shutdown: late futures must still complete, and not on the calling thread, which may be one of a member.
         futures.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         listeners.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        urgent.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 }

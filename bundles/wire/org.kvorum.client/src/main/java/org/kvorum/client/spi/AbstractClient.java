@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.spi;
 
+import java.util.function.Consumer;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.ConnectionState;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvorumException;
@@ -32,7 +34,7 @@ public abstract class AbstractClient implements Client, ClientRuntime.Source {
         this.runtime = runtime;
         this.contenders = new Contenders(
                 new LockQueue(internal, watches.source(), runtime.scheduler().internal()), leases, watches, runtime);
-        this.locks = new QueueLocks(leases, contenders, Bytes.EMPTY);
+        this.locks = locks(Bytes.EMPTY);
         runtime.history().onChange(reason -> {
             leases.abandonAll(reason);
             watches.historyChanged(reason);
@@ -60,7 +62,7 @@ public abstract class AbstractClient implements Client, ClientRuntime.Source {
     }
 
     final Locks locks(Bytes namespace) {
-        return new QueueLocks(leases, contenders, namespace);
+        return new QueueLocks(leases, contenders, namespace, QueueRule.EXCLUSIVE);
     }
 
     @Override
@@ -71,6 +73,16 @@ public abstract class AbstractClient implements Client, ClientRuntime.Source {
     @Override
     public final ClientRuntime runtime() {
         return runtime;
+    }
+
+    @Override
+    public final ConnectionState connectionState() {
+        return runtime.connection().state();
+    }
+
+    @Override
+    public final Subscription onConnectionState(Consumer<ConnectionState> listener) {
+        return runtime.connection().listen(listener);
     }
 
     /** Ends all watches with this reason, and stops renewing all leases. */

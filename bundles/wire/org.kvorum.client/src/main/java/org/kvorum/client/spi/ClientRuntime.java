@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,20 +18,27 @@ import org.kvorum.client.rpc.ClusterHistory;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.Uninterruptible;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * What the services and the recipes of one client share: its scheduler, its history and its life cycle. Thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 public final class ClientRuntime {
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
+    private static final Duration GIVING_UP_MAX = Duration.ofSeconds(5);
 
     private final Scheduler scheduler;
-    private final ClusterHistory history = new ClusterHistory();
+    private final ConnectionMonitor connection;
+    private final ClusterHistory history;
+    private final KeyedQueues updates = new KeyedQueues();
+
+    private final Set<CompletableFuture<?>> givingUp = ConcurrentHashMap.newKeySet();
     private final Set<Runnable> delayed = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile @Nullable KvorumException closed;
 
-    /** A client that has a runtime. */
+    /** A client, or a key-value API, that has a runtime. */
     @ProviderType
     public interface Source {
         /** Returns the runtime. */
@@ -40,6 +48,8 @@ public final class ClientRuntime {
     /** Creates a runtime. The caller closes the scheduler. */
     public ClientRuntime(Scheduler scheduler) {
         this.scheduler = scheduler;
+        this.connection = new ConnectionMonitor(scheduler);
+        this.history = new ClusterHistory(connection::served);
     }
 
     /** Returns the runtime of a client. A decorator of the application gets that of a view of its client. */
@@ -59,6 +69,27 @@ public final class ClientRuntime {
     /** Returns what the client knows about the history of its cluster. */
     public ClusterHistory history() {
         return history;
+    }
+
+    /** Returns what the client knows about its connection. */
+    public ConnectionMonitor connection() {
+        return connection;
+    }
+
+    /** Returns the queues in which the updates of one key wait for each other. */
+    public KeyedQueues updates() {
+        return updates;
+    }
+
+    /** Lets a graceful close wait until something is given up. Otherwise, it would stay held for its TTL. */
+    public void finishBeforeClose(CompletableFuture<?> work) {
+        givingUp.add(work);
+        var _ = work.whenComplete((_, _) -> givingUp.remove(work));
+    }
+
+    /** Waits for what is being given up, for a limited time. */
+    public void awaitGivingUp() {
+        Uninterruptible.await(CompletableFuture.allOf(givingUp.toArray(CompletableFuture<?>[]::new)), GIVING_UP_MAX);
     }
 
     /** Returns why the client was closed; empty while it is open. */
@@ -127,6 +158,7 @@ public final class ClientRuntime {
 
     void close(KvorumException reason) {
         closed = reason;
+        connection.close();
         List.copyOf(delayed).forEach(scheduler.internal()::execute);
     }
 }

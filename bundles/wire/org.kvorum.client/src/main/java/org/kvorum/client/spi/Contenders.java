@@ -65,9 +65,9 @@ final class Contenders {
      * Enters a queue. After an unknown outcome it retries until the outcome is known, so that no key stays there
      * without an owner.
      */
-    CompletableFuture<Contender> enter(Bytes name, LeaseKeeper lease, Bytes value, boolean ownsLease) {
-        Supplier<CompletableFuture<Contender>> entering = () -> queue.enter(name, lease.id(), value);
-        var key = LockQueue.key(name, lease.id());
+    CompletableFuture<Contender> enter(Bytes name, QueueRule rule, LeaseKeeper lease, Bytes value, boolean ownsLease) {
+        Supplier<CompletableFuture<Contender>> entering = () -> queue.enter(name, rule, lease.id(), value);
+        var key = rule.key(name, lease.id());
         if (!ownsLease) {
             var created = new Sweeper(lease.id());
             var known = sweepers.putIfAbsent(lease.id(), created);
@@ -147,15 +147,15 @@ final class Contenders {
         }
     }
 
-    /** Completes when no other contender is before this one. Gives up as soon as {@code result} is done. */
-    CompletableFuture<Void> awaitTurn(Contender contender, CompletableFuture<?> result) {
+    /** Completes when it is the turn of a contender. Gives up as soon as {@code result} is done. */
+    CompletableFuture<Void> awaitTurn(Contender contender, QueueRule rule, CompletableFuture<?> result) {
         return runtime.retry(() -> {
-                    var turn = queue.awaitTurn(contender);
+                    var turn = queue.awaitTurn(contender, rule);
                     var _ = result.whenComplete((lock, failure) -> turn.cancel(false));
                     return turn;
                 })
                 .exceptionallyCompose(failure -> Errors.is(failure, ErrorCode.COMPACTED)
-                        ? awaitTurn(contender, result)
+                        ? awaitTurn(contender, rule, result)
                         : CompletableFuture.failedFuture(failure));
     }
 

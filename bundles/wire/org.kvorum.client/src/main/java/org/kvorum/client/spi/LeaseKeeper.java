@@ -35,7 +35,7 @@ public final class LeaseKeeper implements HeldLease {
     private final Function<Duration, CompletableFuture<?>> renewal;
     private final Supplier<CompletableFuture<Void>> revocation;
     private final Scheduler scheduler;
-    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private final LossNotice lost;
 
     /** Completes with {@code true} if the lease is lost, and with {@code false} if it is released. */
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -74,6 +74,7 @@ public final class LeaseKeeper implements HeldLease {
         this.renewal = renewal;
         this.revocation = revocation;
         this.scheduler = scheduler;
+        this.lost = new LossNotice(scheduler);
         var _ = over.thenAccept(this::stop);
         renewed(askedNanos);
     }
@@ -95,7 +96,7 @@ public final class LeaseKeeper implements HeldLease {
 
     @Override
     public CompletableFuture<Void> lost() {
-        return lost.copy();
+        return lost.subscribe();
     }
 
     @Override
@@ -160,7 +161,7 @@ public final class LeaseKeeper implements HeldLease {
 
     /** Returns the number of listeners for the end of the lease. */
     public int listeners() {
-        return listeners.size() + lost.getNumberOfDependents();
+        return listeners.size() + lost.subscribers();
     }
 
     /**
@@ -242,7 +243,7 @@ public final class LeaseKeeper implements HeldLease {
         }
         List.copyOf(listeners).forEach(this::tell);
         if (isLost) {
-            scheduler.execute(() -> lost.complete(null));
+            var _ = lost.send();
         }
     }
 }

@@ -27,9 +27,11 @@ final class LockAttempt {
     private final Contenders contenders;
     private final LockRequest request;
     private final Bytes namespace;
+    private final QueueRule rule;
     private final boolean ownsLease;
 
-    LockAttempt(Contenders contenders, LockRequest request, Bytes namespace) {
+    LockAttempt(Contenders contenders, LockRequest request, Bytes namespace, QueueRule rule) {
+        this.rule = rule;
         this.contenders = contenders;
         this.request = request;
         this.namespace = namespace;
@@ -58,12 +60,12 @@ final class LockAttempt {
 
     private void enter(LeaseKeeper lease) {
         var name = namespace.concat(request.name());
-        var key = LockQueue.key(name, lease.id());
+        var key = rule.key(name, lease.id());
         contenders.retain(key);
         var unsubscribe = lease.whenOver(() -> fail(lease.lossReason()));
         var entering = result.isDone()
                 ? CompletableFuture.<Contender>failedFuture(new CancellationException())
-                : contenders.enter(name, lease, request.value(), ownsLease);
+                : contenders.enter(name, rule, lease, request.value(), ownsLease);
         then(entering, entered -> entered(entered, lease));
         var _ = result.whenComplete((lock, failure) -> {
             unsubscribe.run();
@@ -81,7 +83,7 @@ final class LockAttempt {
         queued.complete(null);
         if (!result.isDone()) {
             // The key may have been deleted while it waited.
-            then(contenders.awaitTurn(own, result).thenCompose(come -> contenders.isThere(own)), there -> {
+            then(contenders.awaitTurn(own, rule, result).thenCompose(come -> contenders.isThere(own)), there -> {
                 if (there) {
                     hold(own, lease);
                 } else {
@@ -113,6 +115,9 @@ final class LockAttempt {
 
     /** Called only once. If the key is still being created, deletes it as soon as it is known. */
     private void giveUp(Bytes key, LeaseKeeper lease, CompletableFuture<Contender> entering) {
+        if (!ownsLease) {
+            contenders.runtime().finishBeforeClose(left);
+        }
         var released = entering.handle((entered, failure) -> ownsLease ? null : entered)
                 .thenCompose(entered -> contenders.release(key, entered));
         var _ = (ownsLease ? lease.revoke() : released).whenComplete((done, loggedFailure) -> left.complete(null));

@@ -1,16 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.spi;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.KvClient;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.Op;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.Txn;
@@ -50,11 +58,6 @@ public final class LockQueue {
         return KeyRange.prefix(name.concat(Bytes.utf8("/")));
     }
 
-    /** Returns the key of a lease in a queue: its id as Go prints it in hexadecimal, signed and without padding. */
-    static Bytes key(Bytes name, long lease) {
-        return keys(name).key().concat(Bytes.utf8(Long.toString(lease, 16)));
-    }
-
     /** Returns the read of the first contender. */
     public static Get first(Bytes name) {
         return Get.of(keys(name))
@@ -64,17 +67,27 @@ public final class LockQueue {
 
     /** Enters at the end of the queue. A lease that is in the queue already keeps its place and its old value. */
     public CompletableFuture<Contender> enter(Bytes name, long lease, Bytes value) {
-        var key = key(name, lease);
+        return enter(name, QueueRule.EXCLUSIVE, lease, value);
+    }
+
+    CompletableFuture<Contender> enter(Bytes name, QueueRule rule, long lease, Bytes value) {
+        var key = rule.key(name, lease);
+        var oldest = rule.rivals(name, Get.Order.ASCENDING).toArray(Op[]::new);
         var request = Txn.when(createdAt(key, 0))
-                .then(Put.of(key, value).lease(lease), first(name))
-                .otherwise(Get.of(KeyRange.single(key)), first(name));
+                .then(Put.of(key, value).lease(lease))
+                .then(oldest)
+                .otherwise(Get.of(KeyRange.single(key)))
+                .otherwise(oldest);
         return keyValue.txn(request).thenApply(done -> {
             if (!done.succeeded() && done.entries(0).isEmpty()) {
                 throw new KvorumException(StatusCode.INTERNAL, "the server has not returned the key of the lock");
             }
             var existing = done.succeeded() ? null : done.entries(0).get(0);
             long created = existing == null ? done.revision() : existing.createRevision();
-            boolean isFirst = done.entries(1).stream().allMatch(owner -> owner.createRevision() == created);
+            boolean isFirst = entries(done, 1)
+                            .filter(rival -> rival.createRevision() < created)
+                            .count()
+                    < rule.permits();
             return new Contender(
                     name, key, lease, created, done.revision(), existing == null ? value : existing.value(), isFirst);
         });
@@ -86,7 +99,35 @@ public final class LockQueue {
      * then. Complete or cancel the future to end the waiting.
      */
     public CompletableFuture<Void> awaitTurn(Contender contender) {
-        return contender.first() ? CompletableFuture.completedFuture(null) : new Turn(contender).start();
+        return awaitTurn(contender, QueueRule.EXCLUSIVE);
+    }
+
+    CompletableFuture<Void> awaitTurn(Contender contender, QueueRule rule) {
+        return contender.first() ? CompletableFuture.completedFuture(null) : new Turn(contender, rule).start();
+    }
+
+    /** Returns the entries that the reads of a transaction have found, from this operation on. */
+    private static Stream<KvEntry> entries(TxnResult done, int from) {
+        return IntStream.range(from, done.results().size())
+                .mapToObj(done::entries)
+                .flatMap(List::stream);
+    }
+
+    /** Returns the newest rivals before a contender, the newest one first. */
+    private CompletableFuture<GetResult> rivalsBefore(Contender contender, QueueRule rule) {
+        var reads = rule.rivals(contender.name(), Get.Order.DESCENDING).stream()
+                .map(read -> read.createdUpTo(contender.createRevision() - 1).keysOnly())
+                .toList();
+        if (reads.size() == 1) {
+            return keyValue.get(reads.getFirst());
+        }
+        return keyValue.txn(Txn.when().then(reads.toArray(Op[]::new))).thenApply(done -> {
+            var newest = entries(done, 0)
+                    .sorted(Comparator.comparingLong(KvEntry::createRevision).reversed())
+                    .limit(rule.permits())
+                    .toList();
+            return new GetResult(done.revision(), newest, false, newest.size());
+        });
     }
 
     /** Completes with the revision at which the key of a contender was found; empty if it is gone. */
@@ -117,16 +158,19 @@ public final class LockQueue {
     }
 
     /**
-     * One wait. It watches only the contender directly before its own, so that a deleted key wakes one waiter and not
-     * all of them. That waiter checks again, because the contender before it may have given up early.
+     * One wait. It watches only the rivals directly before its own, one for each permit, so that a deleted key does not
+     * wake all waiters. A waiter checks again, because a rival may have given up early.
      */
     private final class Turn implements ResumingWatch.Listener {
         private final Contender contender;
         private final CompletableFuture<Void> come = new CompletableFuture<>();
         private final SerialExecutor serial = new SerialExecutor(threads);
+        private final QueueRule rule;
         private @Nullable ResumingWatch watch;
+        private Set<Bytes> watched = Set.of();
 
-        Turn(Contender contender) {
+        Turn(Contender contender, QueueRule rule) {
+            this.rule = rule;
             this.contender = contender;
         }
 
@@ -137,24 +181,21 @@ public final class LockQueue {
         }
 
         private void poll() {
-            var before = first(contender.name())
-                    .sorted(Get.SortBy.CREATE_REVISION, Get.Order.DESCENDING)
-                    .createdUpTo(contender.createRevision() - 1)
-                    .keysOnly();
-            var _ = keyValue.get(before).whenComplete((found, failure) -> {
+            var _ = rivalsBefore(contender, rule).whenComplete((found, failure) -> {
                 if (failure != null) {
                     come.completeExceptionally(failure);
-                } else if (found.entries().isEmpty()) {
+                } else if (found.entries().size() < rule.permits()) {
                     come.complete(null);
                 } else {
-                    serial.execute(
-                            () -> watch(KeyRange.single(found.entries().get(0).key()), found.revision()));
+                    serial.execute(() -> watch(found.entries(), found.revision()));
                 }
             });
         }
 
-        private void watch(KeyRange key, long revision) {
+        private void watch(List<KvEntry> rivals, long revision) {
             if (!come.isDone()) {
+                watched = rivals.stream().map(KvEntry::key).collect(Collectors.toSet());
+                var key = rivals.size() == 1 ? KeyRange.single(rivals.getFirst().key()) : keys(contender.name());
                 var request = ResumingWatch.request(
                         key, WatchRequest.of(key).deletesOnly().from(revision));
                 watch = new ResumingWatch(watches, request, serial, this).start();
@@ -172,7 +213,9 @@ public final class LockQueue {
             // As in etcd, a compaction ends the wait, unless it was possible only because of an interruption.
             if (response.canceled() && !(response.compactRevision() > 0 && watch != null && watch.isResumed())) {
                 ended(response.error());
-            } else if (response.canceled() || !response.events().isEmpty()) {
+            } else if (response.canceled()
+                    || response.events().stream()
+                            .anyMatch(event -> watched.contains(event.entry().key()))) {
                 stopWatching();
                 poll();
             }

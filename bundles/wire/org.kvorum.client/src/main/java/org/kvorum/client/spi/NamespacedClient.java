@@ -4,7 +4,9 @@ package org.kvorum.client.spi;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.ConnectionState;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.client.Get;
@@ -62,6 +64,16 @@ record NamespacedClient(AbstractClient client, Bytes prefix) implements Client, 
     @Override
     public ClientRuntime runtime() {
         return client.runtime();
+    }
+
+    @Override
+    public ConnectionState connectionState() {
+        return client.connectionState();
+    }
+
+    @Override
+    public Subscription onConnectionState(Consumer<ConnectionState> listener) {
+        return client.onConnectionState(listener);
     }
 
     @Override
@@ -167,7 +179,12 @@ record NamespacedClient(AbstractClient client, Bytes prefix) implements Client, 
         };
     }
 
-    private record Keys(NamespacedClient view, KvClient keys) implements KvClient {
+    private record Keys(NamespacedClient view, KvClient keys) implements KvClient, ClientRuntime.Source {
+        @Override
+        public ClientRuntime runtime() {
+            return view.runtime();
+        }
+
         @Override
         public CompletableFuture<GetResult> get(Get request) {
             return Futures.map(keys.get((Get) view.add(request)), result -> (GetResult) view.strip(result));

@@ -22,7 +22,7 @@ final class OwnedLock implements HeldLock, WatchListener {
     private final LeaseKeeper lease;
     private final boolean ownsLease;
     private final int namespaceBytes;
-    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private final LossNotice lost;
 
     /** Completes with {@code true} if the lock is lost, and with {@code false} if it is released. */
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -34,6 +34,7 @@ final class OwnedLock implements HeldLock, WatchListener {
     OwnedLock(Contenders contenders, Contender contender, LeaseKeeper lease, boolean ownsLease, int namespaceBytes) {
         this.contenders = contenders;
         this.runtime = contenders.runtime();
+        this.lost = new LossNotice(runtime.scheduler());
         this.contender = contender;
         this.lease = lease;
         this.ownsLease = ownsLease;
@@ -73,7 +74,7 @@ final class OwnedLock implements HeldLock, WatchListener {
 
     @Override
     public CompletableFuture<Void> lost() {
-        return lost.copy();
+        return lost.subscribe();
     }
 
     @Override
@@ -125,16 +126,13 @@ final class OwnedLock implements HeldLock, WatchListener {
         if (ownsLease) {
             lease.abandon();
         }
-        var scheduler = runtime.scheduler();
-        if (runtime.closed().isPresent()) {
-            scheduler.execute(() -> lost.complete(null));
-            return;
+        var notified = lost.send();
+        if (runtime.closed().isEmpty()) {
+            var limit = runtime.scheduler().schedule(lease.ttl(), this::free);
+            var _ = notified.thenRun(() -> {
+                limit.cancel();
+                free();
+            });
         }
-        var limit = scheduler.schedule(lease.ttl(), this::free);
-        scheduler.execute(() -> {
-            lost.complete(null);
-            limit.cancel();
-            free();
-        });
     }
 }

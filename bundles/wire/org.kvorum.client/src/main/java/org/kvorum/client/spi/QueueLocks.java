@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.Client;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Locks;
@@ -13,7 +14,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.ClientFuture;
 
 /** Locks in a {@link LockQueue}. */
-final class QueueLocks implements Locks {
+public final class QueueLocks implements Locks {
     /** The time for a member to respond when a caller with a time limit enters or leaves the queue. */
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
 
@@ -21,23 +22,34 @@ final class QueueLocks implements Locks {
     private final Contenders contenders;
     private final ClientRuntime runtime;
     private final Bytes namespace;
+    private final QueueRule rule;
 
-    QueueLocks(AbstractLeases leases, Contenders contenders, Bytes namespace) {
+    QueueLocks(AbstractLeases leases, Contenders contenders, Bytes namespace, QueueRule rule) {
+        this.rule = rule;
         this.leases = leases;
         this.contenders = contenders;
         this.runtime = contenders.runtime();
         this.namespace = namespace;
     }
 
+    /** Returns the locks of a client with another rule. */
+    public static Locks of(Client client, QueueRule rule) {
+        if (client.namespace("").locks() instanceof QueueLocks locks) {
+            return new QueueLocks(locks.leases, locks.contenders, locks.namespace, rule);
+        }
+        throw new IllegalArgumentException(
+                "not a client of Kvorum: " + client.getClass().getName());
+    }
+
     @Override
     public CompletableFuture<HeldLock> lock(LockRequest request) {
-        var attempt = new LockAttempt(contenders, request, namespace).start(leases);
+        var attempt = new LockAttempt(contenders, request, namespace, rule).start(leases);
         return ClientFuture.acquiring(attempt.result, HeldLock::close, runtime.scheduler());
     }
 
     @Override
     public CompletableFuture<Optional<HeldLock>> tryLock(LockRequest request, Duration wait) {
-        var attempt = new LockAttempt(contenders, request, namespace);
+        var attempt = new LockAttempt(contenders, request, namespace, rule);
         Runnable expire = () -> runtime.closed()
                 .ifPresentOrElse(attempt.result::completeExceptionally, () -> attempt.result.cancel(false));
         if (wait.compareTo(Duration.ZERO) <= 0) {

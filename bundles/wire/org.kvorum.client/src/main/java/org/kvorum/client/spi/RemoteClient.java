@@ -14,12 +14,13 @@ public final class RemoteClient extends AbstractClient {
 
     private RemoteClient(RpcClient rpc, UnaryInvoker calls, ClientRuntime runtime) {
         super(
-                new RemoteKeyValue(calls, false),
-                new RemoteKeyValue(calls, true),
+                new RemoteKeyValue(calls, runtime, false),
+                new RemoteKeyValue(calls, runtime, true),
                 new Watches(rpc.sharedWatches(runtime.history()), runtime, () -> 0),
                 new RemoteLeases(calls, runtime),
                 runtime);
         this.calls = calls;
+        runtime.connection().probeWith(rpc::isServed);
     }
 
     /** Returns a client with a request timeout; zero for no limit. */
@@ -36,6 +37,7 @@ public final class RemoteClient extends AbstractClient {
     /** {@inheritDoc} Waits up to two seconds for running requests. */
     @Override
     public void close() {
+        runtime().awaitGivingUp();
         stop(new KvorumException(ErrorCode.CLIENT_CLOSED));
         calls.awaitRunning(CLOSE_TIMEOUT);
         calls.close();

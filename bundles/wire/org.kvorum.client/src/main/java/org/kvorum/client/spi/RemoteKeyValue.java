@@ -32,11 +32,12 @@ import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
 
 /** The service {@code etcdserverpb.KV}. */
-final class RemoteKeyValue implements KvClient {
+final class RemoteKeyValue implements KvClient, ClientRuntime.Source {
     private static final int NESTING_MAX = 128;
     private static final Duration HEDGING_DELAY = Duration.ofMillis(500);
 
     private final UnaryInvoker calls;
+    private final ClientRuntime runtime;
     private final boolean forLocks;
 
     /**
@@ -45,9 +46,15 @@ final class RemoteKeyValue implements KvClient {
      * @param forLocks whether it serves the client's locks instead of the application. Then its futures complete on the
      *     client's own threads, and requests without a put are hedged: a lock deletes only a key that it has created
      */
-    RemoteKeyValue(UnaryInvoker calls, boolean forLocks) {
+    RemoteKeyValue(UnaryInvoker calls, ClientRuntime runtime, boolean forLocks) {
+        this.runtime = runtime;
         this.calls = calls;
         this.forLocks = forLocks;
+    }
+
+    @Override
+    public ClientRuntime runtime() {
+        return runtime;
     }
 
     @Override

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.client;
+
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
+
+@Needs(Program.ETCD)
+final class EtcdNaturalCodeTest extends NaturalCodeContract {
+    @Override
+    boolean isEtcd() {
+        return true;
+    }
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.client;
+
+import org.junit.jupiter.api.Tag;
+
+@Tag("full")
+final class RecipeTest extends RecipeContract {
+    @Override
+    boolean isEtcd() {
+        return false;
+    }
+}
