@@ -11,6 +11,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.ClientConnections;
 import org.kvorum.api.rpc.ClientEdgeFactory;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
@@ -176,6 +177,11 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     /** Completes when the member has joined its cluster, so that clients are served; on a thread that may block. */
     CompletableFuture<Void> ready() {
         return ready;
+    }
+
+    /** Returns the connections of clients. */
+    ClientConnections connections() {
+        return server.connections();
     }
 
     /** Returns the slow requests. */

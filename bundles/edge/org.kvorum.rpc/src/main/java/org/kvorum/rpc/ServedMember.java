@@ -18,6 +18,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.rpc.CallerChannels;
+import org.kvorum.api.rpc.ClientConnections;
 import org.kvorum.api.rpc.ClientEndpointReady;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
@@ -139,6 +140,7 @@ final class ServedMember implements AutoCloseable {
                     .thenRun(() -> ready = context.registerService(
                             ClientEndpointReady.class, new ClientEndpointReady() {}, properties));
             registrations.push(context.registerService(SlowRequests.class, opened.slowRequests(), properties));
+            registrations.push(context.registerService(ClientConnections.class, opened.connections(), properties));
             registrations.push(context.registerService(RpcChannel.class, opened.localChannel(), properties));
             registrations.push(context.registerService(CallerChannels.class, opened.localChannel(), properties));
         } catch (UncheckedIOException | IllegalArgumentException e) {

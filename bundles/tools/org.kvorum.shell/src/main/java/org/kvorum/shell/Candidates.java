@@ -26,6 +26,8 @@ final class Candidates {
     private static final Map<String, List<String>> OWN = new TreeMap<>(Map.of(
             "config",
             List.of("list", "get", "set", "reset", "describe", "members"),
+            "connections",
+            List.of("list", "close"),
             "discovery",
             List.of("list"),
             "raft",

@@ -46,6 +46,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=compact",
             "osgi.command.function=compaction",
             "osgi.command.function=config",
+            "osgi.command.function=connections",
             "osgi.command.function=defrag",
             "osgi.command.function=del",
             "osgi.command.function=diff",
@@ -158,6 +159,17 @@ public final class KvorumCommands {
     @Descriptor(ConfigCommand.USAGE)
     public void config(CommandSession session, String[] words) {
         own(session, "config", words, given -> config.run(() -> name(session, given), given));
+    }
+
+    /** Lists and closes the connections of clients. */
+    @Descriptor(ConnectionsCommand.USAGE)
+    public void connections(CommandSession session, String[] words) {
+        own(
+                session,
+                "connections",
+                words,
+                given -> ConnectionsCommand.run(
+                        targets.connectionsOf(target(session, given).name()), environment.ticker(), given));
     }
 
     /** Runs {@code defrag}. */
@@ -333,7 +345,8 @@ public final class KvorumCommands {
         if (metrics == null) {
             throw new ShellException("no metrics: the bundle org.kvorum.metrics is not active");
         }
-        new TopCommand(target.member(), metrics, environment.ticker()).run(given, output(session));
+        new TopCommand(target.member(), targets.connectionsOf(target.name()), metrics, environment.ticker())
+                .run(given, output(session));
     }
 
     /** Runs {@code txn}. */

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.ClientConnections;
 import org.kvorum.config.MemberDefinitions;
 import org.kvorum.settings.MemberSettings;
 import org.osgi.service.component.annotations.Activate;
@@ -22,6 +23,7 @@ public final class LocalMembers {
     private final MemberDefinitions settings;
     private final ConcurrentMap<String, KvorumMember> members = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, RpcChannel> channels = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, ClientConnections> connections = new ConcurrentHashMap<>();
 
     /** A member and the channel to its gRPC services. */
     record Target(String name, KvorumMember member, RpcChannel channel) {}
@@ -48,6 +50,26 @@ public final class LocalMembers {
 
     void removeChannel(RpcChannel channel, Map<String, Object> properties) {
         channels.remove(name(properties), channel);
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            unbind = "removeConnections")
+    void addConnections(ClientConnections ofMember, Map<String, Object> properties) {
+        connections.put(name(properties), ofMember);
+    }
+
+    void removeConnections(ClientConnections ofMember, Map<String, Object> properties) {
+        connections.remove(name(properties), ofMember);
+    }
+
+    ClientConnections connectionsOf(String name) {
+        return Optional.ofNullable(connections.get(name)).orElseThrow(() -> servesNoClients(name));
+    }
+
+    private static ShellException servesNoClients(String name) {
+        return new ShellException("member " + name + " serves no clients: the bundle org.kvorum.rpc is not active");
     }
 
     private static String name(Map<String, Object> properties) {
@@ -86,7 +108,7 @@ public final class LocalMembers {
                             : "no member " + name + " in this framework; available: " + names());
         }
         if (channel == null) {
-            throw new ShellException("member " + name + " serves no clients: the bundle org.kvorum.rpc is not active");
+            throw servesNoClients(name);
         }
         return new Target(name, member, channel);
     }

@@ -40,6 +40,7 @@ final class ShellHelp {
               move-leader ID                    Make the given member the leader (also: movel)
               raft state|progress|log           Show the Raft state, follower progress, or log
               top [-d SECONDS] [-n TIMES]       Show the load by method, user and prefix
+              connections [close ID]            List the connections of clients, or close some
               downgrade validate|enable|cancel  Downgrade the cluster to an older version
 
             Data
@@ -107,6 +108,10 @@ final class ShellHelp {
               config reset FLAG                 Reset a setting to its startup value
               config describe [WORD]            Describe flags, and show which can change at runtime
               config members                    List the members of this process
+              connections [list]                List client connections, with user, load and watches
+              connections close ID...           Close connections gracefully; their clients can reconnect
+              connections ... --user NAME       Choose the connections of a user or a certificate
+              connections ... --host HOST       Choose the connections from an IP address
               raft state                        Show role, term, commit index and voters
               raft progress                     On the leader: show the log position of each member
               raft log [--from I] [--count N]   Show entries with type and size, without keys and values

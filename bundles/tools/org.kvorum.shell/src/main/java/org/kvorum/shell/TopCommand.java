@@ -10,14 +10,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.Usage;
+import org.kvorum.api.rpc.ClientConnections;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.spi.metrics.MetricsSource;
 import org.kvorum.spi.metrics.Sample;
 
 /**
- * {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix.
+ * {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix. A
+ * client without a name is shown by its address.
  */
 final class TopCommand {
     static final String USAGE = "top [-d SECONDS] [-n TIMES]";
@@ -28,16 +31,20 @@ final class TopCommand {
     private static final double KIB = 1024;
 
     private final KvorumMember member;
+    private final ClientConnections connections;
     private final MetricsSource metrics;
     private final Ticker ticker;
     private Map<String, Double> handled = Map.of();
     private List<Usage> counted = List.of();
     private List<Usage> countedBefore = List.of();
+    private List<ClientConnections.Connection> connected = List.of();
+    private List<ClientConnections.Connection> connectedBefore = List.of();
     private double cpuSeconds;
     private long taken;
     private double seconds;
 
-    TopCommand(KvorumMember member, MetricsSource metrics, Ticker ticker) {
+    TopCommand(KvorumMember member, ClientConnections connections, MetricsSource metrics, Ticker ticker) {
+        this.connections = connections;
         this.member = member;
         this.metrics = metrics;
         this.ticker = ticker;
@@ -103,8 +110,12 @@ final class TopCommand {
     /** Returns the rates of the most active users or prefixes. */
     private String table(boolean ofUsers) {
         var rows = new Rows(ofUsers ? "user" : "prefix", "requests/s", "KiB/s", "refused/s");
-        counted.stream()
-                .map(usage -> usage.since(countedBefore))
+        Stream.concat(
+                        counted.stream()
+                                .filter(usage ->
+                                        !usage.ofUser() || !usage.name().isEmpty())
+                                .map(usage -> usage.since(countedBefore)),
+                        nameless())
                 .filter(usage -> usage.ofUser() == ofUsers && usage.requests() + usage.refusals() > 0)
                 .sorted(Comparator.comparingLong(Usage::requests).reversed())
                 .limit(ROWS)
@@ -114,6 +125,27 @@ final class TopCommand {
                         Math.round(usage.bytes() / seconds / KIB),
                         Math.round(usage.refusals() / seconds)));
         return rows.isEmpty() ? "" : '\n' + rows.table();
+    }
+
+    /** Returns the clients without a name. The closed connections of a host count together. */
+    private Stream<Usage> nameless() {
+        var byAddress = new TreeMap<String, Usage>();
+        for (var connection : ConnectionsCommand.since(connectedBefore, connected)) {
+            var counts = connection.counts();
+            var name = connection.open() ? connection.address() : connection.host();
+            if (counts.user().isEmpty()) {
+                byAddress.merge(
+                        name,
+                        new Usage(true, name, counts.requests(), counts.bytes(), counts.refusals()),
+                        (a, b) -> new Usage(
+                                true,
+                                name,
+                                a.requests() + b.requests(),
+                                a.bytes() + b.bytes(),
+                                a.refusals() + b.refusals()));
+            }
+        }
+        return byAddress.values().stream();
     }
 
     /**
@@ -142,6 +174,8 @@ final class TopCommand {
         handled = counts;
         countedBefore = counted;
         counted = member.diagnostics().usage();
+        connectedBefore = connected;
+        connected = connections.list();
         cpuSeconds = cpu;
         taken = now;
         return used;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ServerChannel;
 import java.io.IOException;
@@ -14,11 +15,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
+import org.kvorum.api.rpc.ClientConnections;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.http2.Http2Connection;
@@ -37,6 +40,7 @@ public final class HttpServer implements AutoCloseable {
     private final EventLoops loops;
     private final Environment environment;
     private final ConnectionMemory memory;
+    private final OpenConnections connections;
     private final @Nullable ServerTls tls;
     private final List<PortListener> open = new ArrayList<>();
     private final List<Path> socketFiles = new ArrayList<>();
@@ -68,6 +72,7 @@ public final class HttpServer implements AutoCloseable {
                 options.errors(),
                 environment.ticker(),
                 loops.sockets()::millisSinceSent);
+        this.connections = new OpenConnections(environment.ticker(), memory);
         this.tls = openTls(bindings, options.security(), environment.clock(), metrics);
         try {
             bindings.forEach(this::listen);
@@ -97,7 +102,7 @@ public final class HttpServer implements AutoCloseable {
             var tls = security.open(secure, clock);
             metrics.gauge(
                     "kvorum_tls_certificate_expiry_seconds",
-                    "Time until the endpoint's TLS certificate expires.",
+                    "Time until the first of the endpoint's certificates, intermediate CAs and trusted CAs expires.",
                     List.of("endpoint", "client"),
                     () -> tls.remaining().toSeconds());
             return tls;
@@ -113,6 +118,11 @@ public final class HttpServer implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the connections of {@linkplain Origin#CLIENT clients}. They may be used on any thread. */
+    public ClientConnections connections() {
+        return connections;
+    }
+
     /** Returns all addresses for {@linkplain Origin#CLIENT clients}. */
     public List<SocketAddress> clientAddresses() {
         return listeners(Origin.CLIENT).stream()
@@ -123,6 +133,7 @@ public final class HttpServer implements AutoCloseable {
     private void listen(Binding binding) {
         var web = new WebDispatcher(binding.router(), environment.clock(), memory);
         var delay = new HandshakeDelay(binding.ready());
+        Consumer<Channel> opened = binding.origin() == Origin.CLIENT ? connections::add : _ -> {};
         for (var url : binding.urls()) {
             if (binding.urls().stream().anyMatch(url::isPlainFormOf)) {
                 continue;
@@ -134,8 +145,8 @@ public final class HttpServer implements AutoCloseable {
             BiFunction<String, ConnectionMemory.Account, Http2Connection> http2 =
                     (user, account) -> new Http2Connection(
                             binding.calls(), web::open, options.limits(), environment.ticker(), user, account);
-            var addresses =
-                    serve(url, binding.origin(), () -> new ProtocolSniffer(security, delay, web, memory, http2));
+            var addresses = serve(
+                    url, binding.origin(), () -> new ProtocolSniffer(security, delay, web, memory, opened, http2));
             listeners.add(new Listener(binding, url, List.copyOf(addresses)));
         }
     }

@@ -99,15 +99,18 @@ final class PortListener {
      */
     void close(long graceMillis) {
         stopAccepting(graceMillis);
-        for (var connection : connections) {
-            var grpc = connection.pipeline().get(Http2Connection.class);
-            if (grpc == null) {
-                connection.pipeline().fireUserEventTriggered(WebDispatcher.STOP);
-            } else {
-                grpc.shutDown();
-            }
-        }
+        connections.forEach(PortListener::shutDown);
         connections.newCloseFuture().awaitUninterruptibly(graceMillis);
         connections.close().awaitUninterruptibly(graceMillis);
+    }
+
+    /** Lets a connection close when its current calls have ended. */
+    static void shutDown(Channel connection) {
+        var grpc = connection.pipeline().get(Http2Connection.class);
+        if (grpc == null) {
+            connection.pipeline().fireUserEventTriggered(WebDispatcher.STOP);
+        } else {
+            grpc.shutDown();
+        }
     }
 }

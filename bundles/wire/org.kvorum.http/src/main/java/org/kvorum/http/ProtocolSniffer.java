@@ -2,12 +2,14 @@
 package org.kvorum.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.http2.Http2Connection;
@@ -27,6 +29,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     private final HandshakeDelay delay;
     private final WebDispatcher http;
     private final ConnectionMemory memory;
+    private final Consumer<Channel> opened;
     private final BiFunction<String, ConnectionMemory.Account, Http2Connection> http2;
 
     /**
@@ -39,8 +42,10 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             HandshakeDelay delay,
             WebDispatcher http,
             ConnectionMemory memory,
+            Consumer<Channel> opened,
             BiFunction<String, ConnectionMemory.Account, Http2Connection> http2) {
         this.memory = memory;
+        this.opened = opened;
         this.delay = delay;
         this.security = security;
         this.http = http;
@@ -54,6 +59,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             delay.installBefore(ctx, () -> {});
         });
         memory.account(ctx.channel());
+        opened.accept(ctx.channel());
     }
 
     @Override

@@ -26,6 +26,7 @@ public final class ClientCall {
     private volatile @Nullable Bytes trace;
     private @Nullable Executor loop;
     private @Nullable ResponseMemory memory;
+    private @Nullable ConnectionUsage connection;
 
     /** The accounts that a member has charged for a call. Thread-safe. */
     @ProviderType
@@ -126,6 +127,16 @@ public final class ClientCall {
         loop = ofConnection;
     }
 
+    /** Returns the counts of the call's connection; {@code null} if it has none. */
+    public @Nullable ConnectionUsage connection() {
+        return connection;
+    }
+
+    /** Sets the counts of the connection. Only for the edge, before the call begins. */
+    public void connection(@Nullable ConnectionUsage usage) {
+        connection = usage;
+    }
+
     /** Returns the memory for responses; {@code null} if they are not counted, or are those of a cleanup. */
     public @Nullable ResponseMemory memory() {
         return cleaningUp ? null : memory;
@@ -156,6 +167,9 @@ public final class ClientCall {
 
     /** Must be called for each response, with its size. */
     public void responded(long bytes) {
+        if (connection != null) {
+            connection.responded(bytes);
+        }
         var known = receipt;
         if (known != null) {
             known.responded(bytes);

@@ -107,7 +107,7 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
         }
         count(gateway.interceptor.decodedBytes(mounted, request));
         converted = true;
-        mounted.metrics().received(request.length());
+        received(request.length());
         return request;
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ConnectionUsage;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.RpcException;
@@ -109,6 +110,7 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
     private static final class Count implements WatchSink {
         private final WatchSink next;
         private RequestPolicy.@Nullable WatchCount user;
+        private @Nullable ConnectionUsage connection;
         private long open;
 
         /** The watches that were never counted, and whose responses have not come yet. */
@@ -125,6 +127,10 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
                 user = user == null ? policy.watchesOf(caller) : user;
                 user.openWatch();
                 open++;
+                connection = caller.call() == null ? null : caller.call().connection();
+                if (connection != null) {
+                    connection.addWatches(1);
+                }
             }
         }
 
@@ -147,6 +153,9 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
 
         private void release(long watches) {
             open -= watches;
+            if (connection != null) {
+                connection.addWatches(-watches);
+            }
             if (user != null) {
                 user.closeWatches(watches);
             }

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.ConnectionUsage;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
 import org.kvorum.concurrent.Ticker;
@@ -186,6 +187,7 @@ public final class ConnectionMemory {
     public final class Account {
         private final @Nullable Channel connection;
         private final ReadProgress client;
+        private final ConnectionUsage usage = new ConnectionUsage();
         private final OutputPool.Account output;
         private final OutputPool.Account results;
         private volatile boolean trusted;
@@ -210,6 +212,11 @@ public final class ConnectionMemory {
             this.client = new ReadProgress(connection, ticker, millisSinceSent);
             this.output = outputPool.open(client, trusted, true);
             this.results = resultPool.open(client, true, false);
+        }
+
+        /** Returns the counts of the connection's calls. */
+        public ConnectionUsage usage() {
+            return usage;
         }
 
         /** Returns the memory for the bytes that wait to be sent. */

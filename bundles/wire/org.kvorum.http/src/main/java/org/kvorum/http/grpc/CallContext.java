@@ -75,6 +75,7 @@ public abstract class CallContext implements RpcContext {
         counted.loop(memory == null ? null : memory.loop());
         this.reservations = memory == null ? null : new Reservations(memory, counted, expansion);
         counted.memory(reservations);
+        counted.connection(memory == null ? null : memory.usage());
     }
 
     /** Returns the call as the limits of clients count it. */
@@ -95,6 +96,9 @@ public abstract class CallContext implements RpcContext {
     /** Returns the client. Trusts its connection if that is a user. */
     final Caller identify() {
         var caller = interceptor.identify(this, certificateUser);
+        if (memory != null) {
+            memory.usage().identified(caller.username().isEmpty() ? counted.certificateName() : caller.username());
+        }
         if (memory != null && caller.kind() == Caller.Kind.USER) {
             memory.trust();
         }
@@ -118,6 +122,17 @@ public abstract class CallContext implements RpcContext {
     public final void countOutcome(StatusCode code) {
         if (ENDED.compareAndSet(this, 0, 1)) {
             mounted.metrics().handled(code);
+            if (code == StatusCode.RESOURCE_EXHAUSTED && memory != null) {
+                memory.usage().refused();
+            }
+        }
+    }
+
+    /** Counts a message of the client. */
+    protected final void received(int length) {
+        mounted.metrics().received(length);
+        if (memory != null) {
+            memory.usage().received(length);
         }
     }
 

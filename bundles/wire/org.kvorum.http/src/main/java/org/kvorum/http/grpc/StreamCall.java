@@ -86,7 +86,7 @@ final class StreamCall extends GrpcCall
     @Override
     public void onMessage(InboundMessage received) {
         var message = received.message();
-        mounted.metrics().received(message.length());
+        received(message.length());
         var refusal = requested && takesOne() ? secondRequest() : received.refusal();
         if (refusal != null) {
             interceptor.receiveFailed(mounted);

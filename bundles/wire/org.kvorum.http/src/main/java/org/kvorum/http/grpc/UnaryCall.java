@@ -46,7 +46,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply {
 
     @Override
     public void onMessage(InboundMessage received) {
-        mounted.metrics().received(received.message().length());
+        received(received.message().length());
         var refusal = request == null ? received.refusal() : secondRequest();
         if (refusal != null && !refused) {
             refused = true;
