@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.Timeline.Origin;
+import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
@@ -590,6 +592,49 @@ final class BackupSimTest {
                 .filteredOn(name -> name.startsWith(timelines.get(0).id()))
                 .allMatch(old::contains);
         assertThat(revisionOf(LATEST)).isEqualTo(shared + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void undoReadsBeforeAGapOnlyWhatTheClusterHasKept(boolean rolledBack) throws IOException {
+        cluster = start(
+                Mixture.backups().and(Scenario.SMALL_HEAP, true),
+                "--snapshot-count=10",
+                "--snapshot-catchup-entries=1");
+        long shared = putAndWait("shared");
+        pass(70);
+        var copies = cluster.machines().stream().map(Machine::files).toList();
+        long doubtful = putAndWait("doubtful");
+        cluster.target().goAway("", Duration.ofSeconds(60));
+        for (int i = 0; rolledBack && i < copies.size(); i++) {
+            cluster.kill(cluster.machines().get(i));
+            cluster.machines().get(i).setFiles(copies.get(i));
+        }
+        if (rolledBack) {
+            cluster.machines().forEach(machine -> assertThat(machine.start()).isEmpty());
+        }
+        pass(10);
+        for (int i = 0; i < 40; i++) {
+            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "big", 60_000)))
+                    .isTrue();
+        }
+        pass(90);
+        assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.CONTINUED);
+
+        assertThat(readBackup("shared", shared).join().count()).isEqualTo(1);
+        var read = readBackup("doubtful", doubtful);
+        if (rolledBack) {
+            assertThatThrownBy(read::join).hasMessageContaining("a rollback may have discarded it");
+        } else {
+            assertThat(read.join().count()).isEqualTo(1);
+        }
+    }
+
+    private CompletableFuture<RangeResult.Rows> readBackup(String key, long revision) {
+        var range = new BackupRange(KeyRange.single(Bytes.utf8(key)), 0, new RecoveryTarget.Revision(revision));
+        var rows = cluster.leader().keys().rangeBackup(range, Caller.process());
+        cluster.await(rows::isDone);
+        return rows;
     }
 
     @Test

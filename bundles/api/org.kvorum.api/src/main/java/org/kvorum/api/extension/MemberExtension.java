@@ -11,6 +11,7 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.raft.Entry;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -83,9 +84,11 @@ public interface MemberExtension {
      * Serves {@link MemberKeys#rangeBackup}, after the admission.
      *
      * @param page the keys and the limit that the member allows, with the revision 0
+     * @param times when the member has seen each revision
      * @return empty if this extension keeps no history. Fails with a {@link RequestException}
      */
-    default Optional<CompletableFuture<RangeResult.Rows>> rangeHistory(BackupRange request, RangeRequest page) {
+    default Optional<CompletableFuture<RangeResult.Rows>> rangeHistory(
+            BackupRange request, RangeRequest page, RevisionTimes times) {
         return Optional.empty();
     }
 

@@ -49,6 +49,18 @@ public record RevisionTimes(List<Span> spans, List<Gap> gaps) {
     }
 
     /**
+     * Returns whether the member has a revision that the cluster had at a time, and has not started in between. No
+     * rollback can then have given that number to another write.
+     */
+    public boolean witnessed(long revision, Instant time) {
+        return of(revision)
+                .filter(span -> gaps.stream()
+                        .noneMatch(gap ->
+                                time.isBefore(Span.instant(gap.toMicros())) && gap.toMicros() <= span.toMicros()))
+                .isPresent();
+    }
+
+    /**
      * Successive revisions, which were all written within an interval. Times are in microseconds since the epoch.
      *
      * @param lastRevision the last of them

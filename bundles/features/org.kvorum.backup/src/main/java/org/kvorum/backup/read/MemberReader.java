@@ -21,6 +21,7 @@ import org.kvorum.api.backup.TimelineLister;
 import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
+import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.offline.RevisionBump;
 import org.kvorum.backup.format.CorruptObjectException;
 import org.kvorum.backup.format.StoredSnapshot;
@@ -108,9 +109,9 @@ public final class MemberReader {
 
     /** Reads keys at a point in time of a timeline or of its ancestors; see {@link MemberExtension#rangeHistory}. */
     public CompletableFuture<RangeResult.Rows> range(
-            TimelineName timeline, RecoveryTarget recoveryTarget, RangeRequest request) {
+            TimelineName timeline, RecoveryTarget recoveryTarget, RangeRequest request, RevisionTimes times) {
         return run(kept -> kept.is(recoveryTarget), () -> {
-            var state = restore(timeline, recoveryTarget).replay.state();
+            var state = restore(timeline, recoveryTarget, times).replay.state();
             if (expiry != null) {
                 expiry.cancel();
             }
@@ -140,7 +141,8 @@ public final class MemberReader {
         paging = expected ? loop.schedule(NEXT_PAGE_WITHIN, () -> expectNextPage(false)) : null;
     }
 
-    private RestoredState restore(TimelineName timeline, RecoveryTarget recoveryTarget) throws IOException {
+    private RestoredState restore(TimelineName timeline, RecoveryTarget recoveryTarget, RevisionTimes times)
+            throws IOException {
         if (restored != null && restored.is(recoveryTarget)) {
             return restored;
         }
@@ -151,7 +153,6 @@ public final class MemberReader {
         try {
             restored = new RestoredState(
                     recoveryTarget, repository.replay(lineage, recoveryTarget, scratch, Progress.NONE));
-            return restored;
         } catch (IOException | RuntimeException e) {
             try (scratch) {
                 if (e instanceof BackupException && lineage.size() < all.size()) {
@@ -164,6 +165,18 @@ public final class MemberReader {
                 throw e;
             }
         }
+        var position = restored.replay.position();
+        int next = lineage.indexOf(restored.replay.timeline()) + 1;
+        // A gap in the backup may hide a rollback of the disks, because no member could compare its log.
+        if (next < lineage.size()
+                && lineage.get(next).origin() == Timeline.Origin.CONTINUED
+                && !times.witnessed(position.revision(), position.time())) {
+            forget();
+            throw new BackupException("revision " + position.revision() + " is from before a gap in the backup, and"
+                    + " this member was not running when it was written, so a rollback may have discarded it. Try"
+                    + " another member, or use 'kvorumutl restore'");
+        }
+        return restored;
     }
 
     /**

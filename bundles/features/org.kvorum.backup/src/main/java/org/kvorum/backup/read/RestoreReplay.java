@@ -20,6 +20,7 @@ import org.kvorum.backup.format.ChunkName;
 import org.kvorum.backup.format.CorruptObjectException;
 import org.kvorum.backup.format.SnapshotCodec;
 import org.kvorum.backup.format.StoredSnapshot;
+import org.kvorum.backup.format.TimelineName;
 
 /**
  * Executes a restore plan: writes the snapshot to a file, and applies the log to it by the state machine of a member.
@@ -148,6 +149,10 @@ final class RestoreReplay implements Closeable {
 
     OfflineState state() {
         return Objects.requireNonNull(state, "the snapshot is not open");
+    }
+
+    TimelineName timeline() {
+        return route.contents().name();
     }
 
     Position position() {

@@ -26,6 +26,7 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.backup.format.Catalog;
@@ -241,8 +242,9 @@ public final class MemberBackup implements MemberExtension {
     }
 
     @Override
-    public Optional<CompletableFuture<RangeResult.Rows>> rangeHistory(BackupRange request, RangeRequest page) {
-        return Optional.of(range(request.recoveryTarget(), page)
+    public Optional<CompletableFuture<RangeResult.Rows>> rangeHistory(
+            BackupRange request, RangeRequest page, RevisionTimes times) {
+        return Optional.of(range(request.recoveryTarget(), page, times)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Futures.unwrap(failure) instanceof BackupException unreadable
                                 ? new RequestException(
@@ -250,14 +252,15 @@ public final class MemberBackup implements MemberExtension {
                                 : failure)));
     }
 
-    private CompletableFuture<RangeResult.Rows> range(RecoveryTarget recoveryTarget, RangeRequest request) {
+    private CompletableFuture<RangeResult.Rows> range(
+            RecoveryTarget recoveryTarget, RangeRequest request, RevisionTimes times) {
         var now = running.get();
         var timeline = shipper().flatMap(Shipper::recent);
         if (now == null || timeline.isEmpty()) {
             return CompletableFuture.failedFuture(
                     new BackupException("this member has not found its backup at " + logs.url() + " yet"));
         }
-        return now.reader.range(timeline.get().name(), recoveryTarget, request);
+        return now.reader.range(timeline.get().name(), recoveryTarget, request, times);
     }
 
     /** Writes the last entries if that is quick. */

@@ -43,11 +43,11 @@ public record HistoricalReads(
     }
 
     CompletableFuture<RangeResult.Rows> range(BackupRange request, RangeRequest page, Caller caller) {
-        var reading = extensions.first(each -> each.rangeHistory(request, page));
-        if (reading.isEmpty()) {
-            return RequestException.failed(ErrorCode.NO_BACKUP);
-        }
-        return lifecycle.track(reading.get().thenApply(rows -> {
+        var reading = clock.times()
+                .thenCompose(times -> extensions
+                        .first(each -> each.rangeHistory(request, page, times))
+                        .orElseGet(() -> RequestException.failed(ErrorCode.NO_BACKUP)));
+        return lifecycle.track(reading.thenApply(rows -> {
             // The restore may have taken minutes.
             Reads.require(permissions.auth().checkRoot(permissions.renewed(caller)));
             return rows;
