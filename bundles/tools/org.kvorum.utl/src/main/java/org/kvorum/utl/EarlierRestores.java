@@ -4,6 +4,7 @@ package org.kvorum.utl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
@@ -49,8 +50,12 @@ final class EarlierRestores {
             for (var line : Files.readAllLines(file)) {
                 highest = Math.max(highest, revisionIn(line));
             }
+        } catch (NoSuchFileException e) {
+            return RevisionBump.byClock(revision, now);
         } catch (IOException | NumberFormatException e) {
-            // Only the clock remains, as for a copy of the snapshot in another directory.
+            throw CommandFailure.badArguments("cannot read the earlier restores from " + file + " (" + e
+                    + "). Correct that, or restore all members with one and the same amount that exceeds theirs, at"
+                    + " least --bump-revision " + RevisionBump.byClock(revision, now));
         }
         return highest - revision + RevisionBump.byClock(highest, now);
     }

@@ -127,7 +127,10 @@ class SnapshotTest {
     void severalMembersAskForTheBumpIfTheyCannotRecordIt() throws IOException {
         Files.createDirectory(directory.resolve(".kvorum-restores"));
 
-        assertThat(restoreMember(snapshot, 1, "a1").errors()).contains("cannot find out", "--bump-revision ");
+        assertThat(restoreMember(snapshot, 1, "a1").errors()).contains("cannot read", "--bump-revision ");
+        assertThat(Outcome.of("snapshot", "restore", snapshot, "--data-dir", data)
+                        .errors())
+                .contains("cannot read", "--bump-revision ");
         assertThat(restoreMember(snapshot, 1, "a1", "--bump-revision=5").code()).isZero();
     }
 
