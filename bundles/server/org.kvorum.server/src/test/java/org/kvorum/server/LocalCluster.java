@@ -4,6 +4,7 @@ package org.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
@@ -55,6 +58,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private StorageEngine[] moreEngines = {};
+    private long heapBytes;
     private UnaryOperator<MemberParts> exchange = UnaryOperator.identity();
 
     /** A running member. */
@@ -74,6 +78,21 @@ public final class LocalCluster implements AutoCloseable {
     public LocalCluster withEngines(StorageEngine... engines) {
         moreEngines = engines.clone();
         return this;
+    }
+
+    /** Gives each member that starts after this call a memory budget of its own. */
+    public LocalCluster withHeap(long bytes) {
+        heapBytes = bytes;
+        return this;
+    }
+
+    private static Environment environmentWith(MemoryBudget memory) {
+        var system = new SystemEnvironment();
+        return (Environment) Proxy.newProxyInstance(
+                Environment.class.getClassLoader(),
+                new Class<?>[] {Environment.class},
+                (_, method, arguments) ->
+                        method.getName().equals("memory") ? memory : method.invoke(system, arguments));
     }
 
     /** Replaces parts of members that start after this call. */
@@ -230,7 +249,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void start(String name, String state) throws IOException {
-        var environment = new SystemEnvironment();
+        var environment = heapBytes == 0 ? new SystemEnvironment() : environmentWith(new MemoryBudget(heapBytes));
         var metrics = new SeriesRegistry(environment);
         var engine = RealParts.engine(String.valueOf(settings.get("storage-engine")));
         var parts = exchange.apply(RealParts.of(engine, environment, metrics, moreEngines));

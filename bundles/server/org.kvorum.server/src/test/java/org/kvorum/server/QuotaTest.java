@@ -15,11 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.CompactionRequest;
+import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.PutRequest;
 
 /** A member raises the space alarm for its data, and not for its history or its free pages. */
@@ -52,6 +54,33 @@ final class QuotaTest {
             put(first, "key", VALUE);
 
             assertThat(learner.status().dbSizeBytes()).isLessThan(QUOTA);
+            assertThat(first.maintenance().alarms(0)).isEmpty();
+        }
+    }
+
+    @Test
+    void aLearnerWhoseReplayFillsItsHeapRaisesNoAlarm() throws Exception {
+        long heap = 64 << 20;
+        var name = "k".repeat(5000);
+        try (var cluster = cluster("bbolt").with("quota-backend-bytes", "0").withHeap(heap)) {
+            var first = cluster.found("a").member("a");
+            long keys = new MemoryBudget(heap).bytes(MemoryBudget.Share.DATA) * 3 / 4 / name.length();
+            for (int round = 0; round < 3; round++) {
+                for (int i = 0; i < keys; i++) {
+                    put(first, name + round + "/" + i, "");
+                }
+                get(first.propose(new DeleteRangeRequest(Bytes.utf8("k"), Bytes.utf8("l"), false), Caller.process()));
+                put(first, "after", "");
+                compact(first);
+            }
+            get(first.cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
+
+            var learner = cluster.join("b");
+            LocalCluster.promote(first, learner.memberId());
+            await(() -> learner.cluster().members().stream().noneMatch(member -> member.learner()));
+            put(learner, "key", VALUE);
+            put(first, "key", VALUE);
+
             assertThat(first.maintenance().alarms(0)).isEmpty();
         }
     }

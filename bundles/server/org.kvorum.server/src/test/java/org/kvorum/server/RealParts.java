@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.env.Environment;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
 import org.kvorum.cluster.BackendMembershipFactory;
@@ -64,7 +65,7 @@ public final class RealParts {
 
     /** Returns the parts. Besides xodus, memory and bbolt, the member can switch to the given engines. */
     static MemberParts of(
-            StorageEngine engine, SystemEnvironment environment, SeriesRegistry metrics, StorageEngine... more) {
+            StorageEngine engine, Environment environment, SeriesRegistry metrics, StorageEngine... more) {
         var engines = engines();
         engines.addAll(List.of(more));
         return new MemberParts(
