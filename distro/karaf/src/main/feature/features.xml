@@ -34,7 +34,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.proto/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.raft/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.rpc/${project.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
+    <bundle start-level="81">mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.settings/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.sockets/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.spi/${project.version}</bundle>

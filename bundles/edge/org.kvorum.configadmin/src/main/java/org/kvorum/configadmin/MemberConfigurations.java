@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.configadmin;
 
+import java.io.IOException;
 import java.util.Dictionary;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.kvorum.config.MemberDefinitions;
 import org.kvorum.settings.Setting;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ManagedServiceFactory;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -51,6 +57,39 @@ public final class MemberConfigurations implements ManagedServiceFactory {
     @Activate
     public MemberConfigurations(@Reference(name = "members") MemberDefinitions members) {
         this.members = members;
+    }
+
+    /**
+     * Applies the stored settings of the members that are already defined, before the start of this bundle returns.
+     * Configuration Admin delivers them at some later time, when a member may have applied entries with the quota of
+     * its flags.
+     */
+    @Activate
+    void applyStored(BundleContext context) {
+        var reference = context.getServiceReference(ConfigurationAdmin.class);
+        var admin = reference == null ? null : context.getService(reference);
+        if (admin == null) {
+            return;
+        }
+        try {
+            var stored = admin.listConfigurations("(service.factoryPid=" + FACTORY_PID + ")");
+            for (var each : stored == null ? List.<Configuration>of() : List.of(stored)) {
+                var properties = each.getProperties();
+                if (properties != null && isDefined(each.getPid(), properties)) {
+                    updated(each.getPid(), properties);
+                }
+            }
+        } catch (InvalidSyntaxException | IOException | IllegalStateException e) {
+            LOG.atWarn().addKeyValue("error", e).log("cannot read the stored settings; starting with the flags");
+        } finally {
+            context.ungetService(reference);
+        }
+    }
+
+    private boolean isDefined(String pid, Dictionary<String, ?> properties) {
+        var name = properties.get("name");
+        return members.names()
+                .contains(name == null ? nameOf(pid) : name.toString().strip());
     }
 
     @Override

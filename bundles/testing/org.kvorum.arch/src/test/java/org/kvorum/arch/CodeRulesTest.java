@@ -92,8 +92,8 @@ final class CodeRulesTest {
     void aComponentWithReferencesStartsInAnActivateMethod() {
         var onlyAConstructor = Pattern.compile("(?s)\\A(?=.*@Reference)(?=.*@Deactivate)(?!.*@Activate\\s+void )");
         assertThat(classesWith(onlyAConstructor))
-                .as("the first two start nothing, and the reference of the last is the launcher")
-                .containsExactlyInAnyOrder("MemberConfigurations", "ShellSessions", "GofailComponent");
+                .as("the first starts nothing, and the reference of the last is the launcher")
+                .containsExactlyInAnyOrder("ShellSessions", "GofailComponent");
     }
 
     /** A plugin that delegates to a built-in one may wrap the arguments. */

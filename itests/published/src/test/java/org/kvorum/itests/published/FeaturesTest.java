@@ -128,7 +128,9 @@ final class FeaturesTest {
          */
         String element() {
             var wanted = groupId.equals("org.kvorum") || !classifier.isEmpty();
-            return "    <bundle" + (wanted ? "" : " dependency=\"true\"") + ">" + url() + "</bundle>\n";
+            // The member starts last, when its stored settings are applied.
+            var level = artifactId.equals("org.kvorum.server") ? " start-level=\"81\"" : "";
+            return "    <bundle" + (wanted ? "" : " dependency=\"true\"") + level + ">" + url() + "</bundle>\n";
         }
 
         private String url() {

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * Not thread-safe.
  */
 final class ConfigurationFiles {
+    /** The factory of the configurations for members. */
+    static final String MEMBER_FACTORY = "org.kvorum.member";
+
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFiles.class);
 
     /** The packages of the services that this class calls. All bundles must load them from the class path. */
@@ -115,7 +118,7 @@ final class ConfigurationFiles {
     /** File Install passes on what editors add. Only the bundle for the files of members removes it. */
     static void requireClean(String file, byte[] content) throws IOException {
         var lines = TextFiles.decode(file, content).lines().toList();
-        if (Path.of(file).getFileName().toString().startsWith(StoredSettings.FACTORY_PID)) {
+        if (Path.of(file).getFileName().toString().startsWith(MEMBER_FACTORY)) {
             return;
         }
         if (content.length > 2 && content[0] == (byte) 0xEF && content[1] == (byte) 0xBB) {

@@ -346,7 +346,7 @@ final class Platform {
 
     /** Returns whether a configuration may change the settings of the member. Loads no class of the platform. */
     boolean mayChangeSettings() {
-        return hasStoredConfigurations() || (watched && files.hasFileOf(StoredSettings.FACTORY_PID));
+        return hasStoredConfigurations() || (watched && files.hasFileOf(ConfigurationFiles.MEMBER_FACTORY));
     }
 
     /** Returns when the member has the settings of its configuration. Call this before the member can start. */
@@ -354,7 +354,6 @@ final class Platform {
         var _ = listConfigurations();
         loadConfigurations(context, location);
         startOnly(List.of("org.kvorum.configadmin"), context, location);
-        StoredSettings.apply(settings.get(Setting.NAME), context);
     }
 
     /** Starts the bundles if a plugin imports one of their packages, or lacks a package that they may have. */
