@@ -8,6 +8,7 @@ import static org.kvorum.server.LocalCluster.get;
 import static org.kvorum.server.LocalCluster.put;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,8 @@ import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.PutRequest;
+import org.kvorum.command.RequestOp;
+import org.kvorum.command.TxnRequest;
 
 /** A member raises the space alarm for its data, and not for its history or its free pages. */
 @Tag("full")
@@ -61,21 +64,28 @@ final class QuotaTest {
     @Test
     void aLearnerWhoseReplayFillsItsHeapRaisesNoAlarm() throws Exception {
         long heap = 64 << 20;
-        var name = "k".repeat(5000);
-        try (var cluster = cluster("bbolt").with("quota-backend-bytes", "0").withHeap(heap)) {
+        try (var cluster = cluster("xodus").with("quota-backend-bytes", "0").with("compaction-batch-limit", "5000")) {
             var first = cluster.found("a").member("a");
-            long keys = new MemoryBudget(heap).bytes(MemoryBudget.Share.DATA) * 3 / 4 / name.length();
-            for (int round = 0; round < 3; round++) {
+            get(first.cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
+            cluster.withHeap(heap).with("compaction-batch-limit", "500").join("b");
+            cluster.stop("b");
+            // One round fits into the learner's heap. The leader has more, and so keeps its whole log.
+            long keys = new MemoryBudget(heap).bytes(MemoryBudget.Share.DATA) / 500;
+            for (int round = 0; round < 5; round++) {
+                var puts = new ArrayList<RequestOp>();
                 for (int i = 0; i < keys; i++) {
-                    put(first, name + round + "/" + i, "");
+                    puts.add(new RequestOp.Put(new PutRequest(Bytes.utf8("k" + round + "/" + i), Bytes.EMPTY, 0, false, false, false)));
+                    if (puts.size() == 100) {
+                        get(first.propose(new TxnRequest(List.of(), List.copyOf(puts), List.of()), Caller.process()));
+                        puts.clear();
+                    }
                 }
                 get(first.propose(new DeleteRangeRequest(Bytes.utf8("k"), Bytes.utf8("l"), false), Caller.process()));
                 put(first, "after", "");
                 compact(first);
             }
-            get(first.cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
 
-            var learner = cluster.join("b");
+            var learner = cluster.restart("b");
             LocalCluster.promote(first, learner.memberId());
             await(() -> learner.cluster().members().stream().noneMatch(member -> member.learner()));
             put(learner, "key", VALUE);
