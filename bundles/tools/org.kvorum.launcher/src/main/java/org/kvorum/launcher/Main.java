@@ -206,20 +206,22 @@ public final class Main {
         ClientPorts.unavailable(config).ifPresent(error -> refuse("failed to listen for clients", error));
         warnIfReadableByOthers(Path.of(config.get(Setting.DATA_DIR)));
         warnIfMemoryIsShort(Runtime.getRuntime().maxMemory());
+        Runnable undo = () -> {};
         try {
             var home = home();
             boolean isolated = config.get(Setting.ISOLATE_BUNDLES) || Boolean.getBoolean("kvorum.isolated");
             var trust = new TrustedPaths(home);
-            prepareDataDirectory(config, trust);
+            undo = prepareDataDirectory(config, trust);
             // a training run must not load the operator's plugins
             var plugins =
                     listener instanceof TrainingRun ? new Plugins(List.of(), trust) : Plugins.of(home, config, trust);
             // otherwise the thread that exits the process has the status
-            if (!new OsgiContainer(Distribution.in(home), plugins, cache(), isolated, config, listener).run()) {
+            if (!new OsgiContainer(Distribution.in(home), plugins, cache(), isolated, config, listener).run(undo)) {
                 refuse("stopping the member after a fatal error", "a bundle has stopped the OSGi framework");
             }
         } catch (BundleException | IOException | RuntimeException | OutOfMemoryError e) {
             // exit, because threads of a partly started framework would keep the process alive without a member
+            undo.run();
             refuse("failed to start the framework", ErrorText.of(e));
         }
     }
@@ -242,8 +244,11 @@ public final class Main {
         }
     }
 
-    /** Checks before it changes anything. The framework may write its cache there before the member starts. */
-    private static void prepareDataDirectory(MemberSettings config, TrustedPaths trust) {
+    /**
+     * Checks before it changes anything. The framework may write its cache there before the member starts. Returns the
+     * action that undoes the change.
+     */
+    private static Runnable prepareDataDirectory(MemberSettings config, TrustedPaths trust) {
         try {
             var directory = OpenDataDirectory.inspect(config, trust);
             var format = new DataFormat(config.ownDirectory());
@@ -251,8 +256,10 @@ public final class Main {
                 requireSupported(format);
             }
             directory.protect();
+            return directory::restore;
         } catch (IOException e) {
             refuse("cannot open the data directory", ErrorText.of(e));
+            return () -> {};
         }
     }
 

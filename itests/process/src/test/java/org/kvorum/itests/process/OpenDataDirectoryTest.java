@@ -199,6 +199,37 @@ class OpenDataDirectoryTest {
         assertRefusedWithoutChanges(0, "format");
     }
 
+    @Test
+    void anOpenDirectoryWithoutItsDatabaseIsNotChanged() throws Exception {
+        run(directory, """
+                cp -r %s data && rm -r data/member/kvorum/config && chmod 777 data
+                echo garbage >data/member/snap/db
+                """.formatted(template.resolve("data")));
+        assertRefusedWithoutChanges(0, "db");
+    }
+
+    @Test
+    void aStoreThatIsReplacedByALinkRedirectsNoWrite() throws Exception {
+        run(directory, "mkdir victim && chmod 1777 . && attacker 'mkdir -p data/member/kvorum'");
+        try (var member = member(directory, 0)) {
+            var flags = new ArrayList<>(member.flags());
+            flags.addAll(List.of("--storage-engine=xodus", "--backend-batch-limit=1"));
+            member.setFlags(flags);
+            member.start();
+            run(directory, "attacker 'cd data/member/kvorum && mv xodus moved && ln -s ../../../victim xodus'");
+            // Xodus begins a new file after 16 MiB.
+            var url = flags.stream()
+                    .filter(flag -> flag.startsWith("--listen-client-urls="))
+                    .findAny()
+                    .orElseThrow();
+            var ctl = bin("kvorumctl") + url.replace("--listen-client-urls=", " --endpoints=");
+            run(directory, "for i in $(seq 14); do yes | head -c 1400000 | " + ctl + " put k || true; done");
+            member.terminate();
+        }
+        assertThat(directory.resolve("victim")).isEmptyDirectory();
+        assertThat(run(directory, "ls data/member/kvorum/moved/*.xd").lines()).hasSizeGreaterThan(1);
+    }
+
     private void assertRefusedWithoutChanges(int user, String reason) throws Exception {
         var listing = "find data -printf '%p %m %s %T@\\n' | sort";
         var before = run(directory, listing);

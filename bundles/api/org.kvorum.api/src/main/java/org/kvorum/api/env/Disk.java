@@ -82,6 +82,14 @@ public interface Disk {
     AutoCloseable lock(Path file) throws IOException;
 
     /**
+     * Returns a path of a directory for a library that opens files itself. If other users can replace a parent, the
+     * directory is created, and the path keeps leading to it.
+     */
+    default Path pin(Path directory) throws IOException {
+        return directory;
+    }
+
+    /**
      * Like {@link #lock}, but also takes the lock of etcd's database and its tools, {@code flock}, where it is
      * available.
      *

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Objects;
 import java.util.Set;
 import org.kvorum.text.PortableFiles;
@@ -90,7 +91,30 @@ public final class GuardedFiles {
         Files.createDirectories(directory, PortableFiles.privateDirectory(directory));
     }
 
-    private static boolean needsGuard(Path path) throws IOException {
+    /**
+     * Returns the identity of a directory in which a library will follow any link.
+     *
+     * @throws FileSystemException if root would then write where another user chooses
+     */
+    public static Object identityForLibrary(Path path) throws IOException {
+        try (var directory = openDirectory(path.toAbsolutePath())) {
+            var entry =
+                    directory.getFileAttributeView(PosixFileAttributeView.class).readAttributes();
+            if (FileEntry.of(Path.of("/proc/self")).uid() == 0
+                    && (!TrustedPaths.isRootOrThisUser(entry.owner())
+                            || entry.permissions().contains(PosixFilePermission.OTHERS_WRITE))) {
+                throw new FileSystemException(
+                        path.toString(),
+                        null,
+                        "other users can choose where root writes; check its files, and run: chown -R root " + path
+                                + " && chmod -R o-w " + path);
+            }
+            return entry.fileKey();
+        }
+    }
+
+    /** Returns whether any user can replace a parent of the path. */
+    public static boolean needsGuard(Path path) throws IOException {
         var parent = path.toAbsolutePath().getParent();
         return parent != null && TrustedPaths.hasOwners(parent) && !TrustedPaths.isAssigned(parent);
     }

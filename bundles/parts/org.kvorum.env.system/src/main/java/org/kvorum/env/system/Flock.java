@@ -3,14 +3,6 @@ package org.kvorum.env.system;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout.PathElement;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +14,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Flock implements Closeable {
     private static final int O_RDWR = 2;
-    private static final int O_CLOEXEC = 0x80000;
     private static final int LOCK_EX = 2;
     private static final int LOCK_NB = 4;
     private static final int LOCK_UN = 8;
@@ -56,7 +47,7 @@ final class Flock implements Closeable {
 
     private static @Nullable Flock take(Path file) throws IOException {
         var libc = new Libc();
-        int descriptor = libc.open(file, O_RDWR | O_CLOEXEC);
+        int descriptor = libc.open(file, O_RDWR);
         if (descriptor < 0) {
             throw new IOException("open failed with errno " + -descriptor);
         }
@@ -79,43 +70,6 @@ final class Flock implements Closeable {
             int error = -libc.call("close", descriptor, 0);
             if (error != 0) {
                 throw new IOException("close failed with errno " + error);
-            }
-        }
-    }
-
-    /**
-     * Calls functions with up to two arguments, which the 64-bit calling conventions of Linux pass in registers. They
-     * share one signature, because the JVM generates code for each signature while the member starts.
-     */
-    @SuppressWarnings("restricted")
-    private static final class Libc {
-        private final Linker linker = Linker.nativeLinker();
-        private final MethodHandle downcall = linker.downcallHandle(
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT),
-                Linker.Option.captureCallState("errno"));
-
-        int open(Path file, int flags) throws IOException {
-            var name = (file.toAbsolutePath() + "\0").getBytes(Charset.forName(System.getProperty("native.encoding")));
-            try (var arena = Arena.ofConfined()) {
-                return call(
-                        "open", arena.allocateFrom(ValueLayout.JAVA_BYTE, name).address(), flags);
-            }
-        }
-
-        /** Returns the result of the function, or the negated {@code errno} if it has failed. */
-        int call(String function, long first, int second) {
-            MemorySegment address = linker.defaultLookup().findOrThrow(function);
-            var layout = Linker.Option.captureStateLayout();
-            try (var arena = Arena.ofConfined()) {
-                MemorySegment state = arena.allocate(layout);
-                int result = (int) downcall.invokeExact(address, state, first, second);
-                return result < 0
-                        ? -state.get(ValueLayout.JAVA_INT, layout.byteOffset(PathElement.groupElement("errno")))
-                        : result;
-            } catch (RuntimeException | Error e) {
-                throw e;
-            } catch (Throwable e) {
-                throw new AssertionError("a downcall throws no checked exception", e);
             }
         }
     }

@@ -46,6 +46,9 @@ final class SystemDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(SystemDisk.class);
     private static final long LOCK_RETRY_MILLIS = 100;
 
+    /** Descriptors belong to the process, in which a member may start many times. */
+    private static final PinnedDirectories PINNED = new PinnedDirectories();
+
     /**
      * The held locks, each as the handles to close when it is released. The key is the identity of the file, which does
      * not change when the file is renamed. Guarded by itself.
@@ -117,6 +120,11 @@ final class SystemDisk implements Disk {
         if (!isDirectory(directory)) {
             GuardedFiles.createDirectories(directory);
         }
+    }
+
+    @Override
+    public Path pin(Path directory) throws IOException {
+        return PINNED.pin(directory);
     }
 
     @Override

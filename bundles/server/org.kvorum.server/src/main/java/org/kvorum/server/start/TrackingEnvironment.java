@@ -198,6 +198,11 @@ public final class TrackingEnvironment implements Environment {
         }
 
         @Override
+        public Path pin(Path directory) throws IOException {
+            return disk.pin(directory);
+        }
+
+        @Override
         public DiskFile openForReading(Path file) throws IOException {
             return disk.openForReading(file);
         }

@@ -15,8 +15,10 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.text.ErrorText;
 
 /**
  * The directories with the stores of one engine. A store that is filled from a received database gets its own
@@ -256,8 +258,18 @@ public final class EngineStores {
     }
 
     private Store open(Path directory, Hints used) {
-        var options = new StoreOptions(directory, cacheBytesMax, nativeBytesMax, fsync);
-        return engine instanceof DatabaseEngine database ? database.open(options, used) : engine.open(options);
+        if (engine instanceof DatabaseEngine database) {
+            return database.open(options(directory), used);
+        }
+        try {
+            return engine.open(options(engine.durable() ? disk.pin(directory) : directory));
+        } catch (IOException e) {
+            throw new StorageException("cannot open the store: " + ErrorText.of(e), e);
+        }
+    }
+
+    private StoreOptions options(Path directory) {
+        return new StoreOptions(directory, cacheBytesMax, nativeBytesMax, fsync);
     }
 
     private List<String> filledNewestFirst() throws IOException {

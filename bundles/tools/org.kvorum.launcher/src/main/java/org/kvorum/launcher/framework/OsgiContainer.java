@@ -70,6 +70,8 @@ public final class OsgiContainer {
     /** Starts the platform: operators need it most when a member cannot join its cluster. */
     private Runnable whileNotReady = () -> {};
 
+    private volatile Runnable refused = () -> {};
+
     /** Whether a component has requested the exit. */
     private final AtomicBoolean exiting = new AtomicBoolean();
 
@@ -112,9 +114,11 @@ public final class OsgiContainer {
     /**
      * Runs until the framework has stopped.
      *
+     * @param ifRefused runs before the process exits, if the member has failed without having served
      * @return whether the process is exiting; {@code false} if a bundle has only stopped the framework
      */
-    public boolean run() throws BundleException, IOException, InterruptedException {
+    public boolean run(Runnable ifRefused) throws BundleException, IOException, InterruptedException {
+        refused = ifRefused;
         try {
             var framework = start();
             while (!ready.get() && isRunning(framework, POLL_MILLIS)) {
@@ -402,6 +406,9 @@ public final class OsgiContainer {
     /** Exits on another thread: the caller may hold locks that the framework needs to stop (deadlock). */
     private void exit(int status) {
         if (!exiting.getAndSet(true)) {
+            if (status != 0 && !ready.get()) {
+                refused.run();
+            }
             new Thread(() -> System.exit(status), "kvorum-exit").start();
         }
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.support.trust.FileEntry;
@@ -34,6 +35,11 @@ public final class OpenDataDirectory {
 
     /** The links of other users in a directory that no member has used. They cannot lead to its data. */
     private final List<Path> planted = new ArrayList<>();
+
+    private volatile @Nullable Closed closed;
+
+    /** The directory whose mode was changed, and its former mode. */
+    private record Closed(Path directory, int mode) {}
 
     private OpenDataDirectory(Path data, TrustedPaths trust) {
         this.data = data;
@@ -103,6 +109,18 @@ public final class OpenDataDirectory {
         }
     }
 
+    /** Restores the mode that {@link #protect} has changed, after the member has refused to start. */
+    public void restore() {
+        var changed = closed;
+        try {
+            if (changed != null) {
+                Files.setAttribute(changed.directory, "unix:mode", changed.mode);
+            }
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("cannot restore the permissions of the data directory");
+        }
+    }
+
     /** Returns how to make the stored configurations trusted. */
     public static String advice(MemberSettings settings) {
         var data = settings.dataDirectory().toAbsolutePath();
@@ -130,6 +148,7 @@ public final class OpenDataDirectory {
             // It was replaced just now.
             Files.setAttribute(real, "unix:mode", entry.mode());
         } else {
+            closed = new Closed(real, entry.mode());
             LOG.atWarn()
                     .addKeyValue("data-dir", real)
                     .log("removed the write permission of other users from the data directory (chmod o-w)");
