@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Objects;
 import java.util.Optional;
+import org.kvorum.support.trust.GuardedFiles;
 import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
 
@@ -48,9 +49,9 @@ public final class ShellSocket {
         }
         var directory = Objects.requireNonNull(socket.getParent());
         if (Files.isSymbolicLink(directory) && TrustedPaths.isForeign(directory)) {
-            Files.delete(directory);
+            GuardedFiles.delete(directory);
         }
-        Files.createDirectories(directory, PortableFiles.privateDirectory(socket));
+        GuardedFiles.createDirectories(directory);
         if (!Files.isSymbolicLink(directory) && !TrustedPaths.isForeign(directory)) {
             Files.getFileAttributeView(directory, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setPermissions(PosixFilePermissions.fromString("rwx------"));
@@ -58,7 +59,7 @@ public final class ShellSocket {
         if (Files.exists(socket) && !TrustedPaths.isForeign(socket) && isListening(socket)) {
             throw new IOException("another process listens on " + socket);
         }
-        Files.deleteIfExists(socket);
+        GuardedFiles.delete(socket);
         return open(socket, address -> {
             var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             try {

@@ -23,6 +23,7 @@ import org.kvorum.launcher.trust.OpenDataDirectory;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.support.ShellSocket;
+import org.kvorum.support.trust.GuardedFiles;
 import org.kvorum.support.trust.TrustedPaths;
 import org.kvorum.text.PortableFiles;
 import org.osgi.framework.Bundle;
@@ -300,7 +301,7 @@ final class Platform {
         stopping.countDown();
         try (var socket = shellSocket) {
             if (socket != null) {
-                Files.deleteIfExists(socketPath());
+                GuardedFiles.delete(socketPath());
             }
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("failed to remove the shell socket");
