@@ -2,7 +2,6 @@
 package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,6 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.member.StartException;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
@@ -23,13 +21,9 @@ import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.space.QuotaOverflow;
 import org.kvorum.server.state.StateMachine;
 import org.kvorum.support.RequestChecks;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Rejects the writes of clients that the member cannot take, and proposes the others. Thread-safe. */
 public final class Writes {
-    private static final Logger LOG = LoggerFactory.getLogger(Writes.class);
-
     /**
      * Rejects requests while the applied index is further behind the commit index. The limit is high, because a
      * follower may learn of many thousand committed entries at once. {@link Share#PROPOSALS} limits the bytes of
@@ -48,12 +42,10 @@ public final class Writes {
     private final Proposer proposer;
     private final LongSupplier appliedIndex;
     private final ValueCopies copies;
-    private final Supplier<ClusterHealth> health;
+    private final SpaceAlarm alarm;
 
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean voter;
-
-    private final AtomicBoolean warnedAsLearner = new AtomicBoolean();
 
     public Writes(
             MemberRuntime runtime,
@@ -65,7 +57,7 @@ public final class Writes {
             LongSupplier appliedIndex,
             Supplier<? extends CompletableFuture<?>> catchUp,
             Supplier<ClusterHealth> health) {
-        this.health = health;
+        this.alarm = new SpaceAlarm(runtime, memberId, state, quota, proposer, health);
         this.copies = new ValueCopies(catchUp);
         this.runtime = runtime;
         this.memberId = memberId;
@@ -117,7 +109,7 @@ public final class Writes {
 
     private CompletableFuture<ApplyResult> proposeOrRaiseAlarm(Command command, Caller caller) {
         if (!quota.admits(command)) {
-            if (!reportShortage()) {
+            if (!alarm.reportShortage()) {
                 return RequestException.failed(ErrorCode.NO_SPACE);
             }
             // Respond only after the alarm is active, so that the client can see it.
@@ -211,49 +203,6 @@ public final class Writes {
      * Raises the space alarm, which rejects writes on all members, unless this member can free space. Does not wait.
      */
     public void quotaExceeded() {
-        overflow.applied(this::raiseSpaceAlarm);
-    }
-
-    /** A learner's quota is no reason to stop the voters. Its engine may need more space for the same data. */
-    private void raiseSpaceAlarm() {
-        if (isLearner() && quota.heap().hasSpace()) {
-            if (!warnedAsLearner.getAndSet(true)) {
-                LOG.atWarn()
-                        .addKeyValue("reason", quota.shortage())
-                        .log("this learner exceeds its quota; raise it before the promotion, or writes will stop");
-            }
-        } else if (reportShortage()) {
-            proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
-        }
-    }
-
-    /**
-     * Returns whether to raise the alarm. Logs the reason once for each alarm, because clients get only etcd's error
-     * message. Our heap is no limit for a quorum of etcd members, so this member then stops instead.
-     */
-    private boolean reportShortage() {
-        if (state.alarms().isActive(AlarmRequest.NOSPACE)) {
-            return true;
-        }
-        if (!quota.heap().hasSpace()) {
-            var cluster =
-                    new ClusterHealth(state.membership().members(), health.get().reports());
-            int etcd = 0;
-            int unknown = 0;
-            for (long id : cluster.voters()) {
-                var report = cluster.reports().get(id);
-                unknown += id != memberId && report == null ? 1 : 0;
-                etcd += report != null && !report.isMeasured() ? 1 : 0;
-            }
-            if (cluster.quorum() <= etcd) {
-                runtime.fail(new StartException("stopping, so that the etcd members can continue: "
-                        + quota.heap().shortage()));
-            }
-            if (cluster.quorum() <= etcd + unknown) {
-                return false;
-            }
-        }
-        LOG.atWarn().addKeyValue("reason", quota.shortage()).log("database space exceeded; raising the NOSPACE alarm");
-        return true;
+        overflow.applied(() -> alarm.raise(isLearner()));
     }
 }

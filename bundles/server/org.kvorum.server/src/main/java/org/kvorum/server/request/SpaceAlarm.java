@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.kvorum.api.member.ClusterHealth;
+import org.kvorum.api.member.StartException;
+import org.kvorum.command.AlarmRequest;
+import org.kvorum.server.apply.Quota;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.state.StateMachine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides what a member does when its data exceeds the quota or the heap. Thread-safe. */
+final class SpaceAlarm {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarm.class);
+
+    private final MemberRuntime runtime;
+    private final long memberId;
+    private final StateMachine state;
+    private final Quota quota;
+    private final Proposer proposer;
+    private final Supplier<ClusterHealth> health;
+    private final AtomicBoolean warnedAsLearner = new AtomicBoolean();
+
+    SpaceAlarm(
+            MemberRuntime runtime,
+            long memberId,
+            StateMachine state,
+            Quota quota,
+            Proposer proposer,
+            Supplier<ClusterHealth> health) {
+        this.runtime = runtime;
+        this.memberId = memberId;
+        this.state = state;
+        this.quota = quota;
+        this.proposer = proposer;
+        this.health = health;
+    }
+
+    /** A learner's quota is no reason to stop the voters. Its engine may need more space for the same data. */
+    void raise(boolean learner) {
+        if (learner && quota.heap().hasSpace()) {
+            if (!warnedAsLearner.getAndSet(true)) {
+                LOG.atWarn()
+                        .addKeyValue("reason", quota.shortage())
+                        .log("this learner exceeds its quota; raise it before the promotion, or writes will stop");
+            }
+        } else if (reportShortage()) {
+            proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
+        }
+    }
+
+    /**
+     * Returns whether to raise the alarm. Logs the reason once for each alarm, because clients get only etcd's error
+     * message. Our heap is no limit for a quorum of etcd members, so this member then stops instead.
+     */
+    boolean reportShortage() {
+        if (state.alarms().isActive(AlarmRequest.NOSPACE)) {
+            return true;
+        }
+        if (!quota.heap().hasSpace()) {
+            var cluster =
+                    new ClusterHealth(state.membership().members(), health.get().reports());
+            int etcd = 0;
+            int unknown = 0;
+            for (long id : cluster.voters()) {
+                var report = cluster.reports().get(id);
+                unknown += id != memberId && report == null ? 1 : 0;
+                etcd += report != null && !report.isMeasured() ? 1 : 0;
+            }
+            if (cluster.quorum() <= etcd) {
+                runtime.fail(new StartException("stopping, so that the etcd members can continue: "
+                        + quota.heap().shortage()));
+            }
+            if (cluster.quorum() <= etcd + unknown) {
+                return false;
+            }
+        }
+        LOG.atWarn().addKeyValue("reason", quota.shortage()).log("database space exceeded; raising the NOSPACE alarm");
+        return true;
+    }
+}
