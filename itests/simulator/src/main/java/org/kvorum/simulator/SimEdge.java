@@ -43,7 +43,7 @@ final class SimEdge {
         mounts.mount(new KvService(member, TXN_OPS_MAX, REQUEST_BYTES_MAX, environment.failPoints()));
         mounts.mount(
                 new WatchRpcService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()));
-        mounts.mount(new LeaseService(member, environment.random()));
+        mounts.mount(new LeaseService(member, environment.random(), environment.memory()));
         mounts.mount(new InspectionService(member, environment.clock(), 1));
         var slowCalls = new SlowCalls(Duration.ofHours(1), environment.clock(), environment.ticker());
         var gate = new MemberGate(member, metrics, slowCalls, loop, Duration.ofSeconds(1));

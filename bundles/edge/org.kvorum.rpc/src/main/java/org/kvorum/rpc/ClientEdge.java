@@ -230,7 +230,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         return List.of(
                 new KvService(member, txnOpsMax, requestBytesMax, environment.failPoints()),
                 new WatchRpcService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()),
-                new LeaseService(member, environment.random()),
+                new LeaseService(member, environment.random(), environment.memory()),
                 new ClusterService(member),
                 new MaintenanceService(member),
                 new InspectionService(member, environment.clock(), settings.get(Setting.MAX_LEARNERS)),

@@ -109,17 +109,20 @@ final class MemoryEdgeTest {
     }
 
     @Test
-    void countsRenewalsThatWait() {
-        fixture.member.answerNextRenewalWith(new CompletableFuture<>());
-        assertThat(pool.take(pool.bytesMax() / 8 * 7 - IDLE_BYTES, pool.bytesMax()))
-                .isTrue();
+    void renewalsThatCannotRunWaitInTheirClient() throws Exception {
+        var first = new CompletableFuture<Long>();
+        fixture.member.answerNextRenewalWith(first);
+        assertThat(pool.take(pool.bytesMax() / 4 * 3, pool.bytesMax())).isTrue();
         var call = new Call("etcdserverpb.Lease/LeaseKeepAlive");
         call.grpc.setMessageCompression(false);
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < 150_000; i++) {
             call.send(repeated("\b\1", 1));
         }
+        call.grpc.halfClose();
+        first.complete(60L);
 
-        assertThat(call.status.join().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(call.status.join().getCode()).isEqualTo(Status.Code.OK);
+        assertThat(call.answers).hasSize(150_000);
     }
 
     @Test

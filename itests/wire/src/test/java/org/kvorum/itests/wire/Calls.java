@@ -20,6 +20,7 @@ import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberStatus;
@@ -57,7 +58,7 @@ final class Calls {
         return List.of(
                 new KvService(member, 128, 1 << 20, FailPoints.NONE),
                 new WatchRpcService(member, new WatchTimes(Metrics.none(), () -> 0), FailPoints.NONE),
-                new LeaseService(member, random),
+                new LeaseService(member, random, new MemoryBudget(1 << 30)),
                 new ClusterService(member),
                 new MaintenanceService(member),
                 new AuthService(member, () -> false),

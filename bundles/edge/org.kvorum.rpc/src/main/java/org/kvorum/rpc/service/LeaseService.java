@@ -17,6 +17,7 @@ import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
@@ -49,12 +50,15 @@ public final class LeaseService extends MemberRpcService {
     private static final int PIPELINED_MAX = 8192;
 
     private final RandomGenerator random;
-    private final Semaphore pipelined = new Semaphore(PIPELINED_MAX);
+    private final Semaphore pipelined;
 
     /** Creates the service. {@code random} provides the ids that clients do not choose themselves. */
-    public LeaseService(KvorumMember member, RandomGenerator random) {
+    public LeaseService(KvorumMember member, RandomGenerator random, MemoryBudget memory) {
         super("etcdserverpb.Lease", member);
         this.random = random;
+        // Running several at once is optional, so it must not take the memory that requests need.
+        long fitting = memory.bytes(MemoryBudget.Share.CONNECTIONS) / 32 / KeepAlive.RUNNING_BYTES;
+        this.pipelined = new Semaphore((int) Math.min(PIPELINED_MAX, fitting));
     }
 
     @Override
@@ -138,7 +142,7 @@ public final class LeaseService extends MemberRpcService {
      * the requests.
      */
     private final class KeepAlive implements RequestStream {
-        /** More requests than any client has leases. etcd would stop reading; here, the stream ends. */
+        /** More requests than any client has leases. Only the gateway passes on so many; then the stream ends. */
         private static final int WAITING_MAX = 1 << 17;
 
         /** Waiting requests are counted in groups of this size, except for the first one. */
@@ -193,6 +197,11 @@ public final class LeaseService extends MemberRpcService {
             advance();
         }
 
+        @Override
+        public synchronized boolean isBusy() {
+            return waiting.size() >= GROUP;
+        }
+
         private synchronized boolean makeSpace() {
             if (waiting.size() < groups * GROUP) {
                 return true;
@@ -242,12 +251,14 @@ public final class LeaseService extends MemberRpcService {
             }
         }
 
-        /** Begins a renewal, and returns whether it has. Without memory, they run one at a time. */
+        /**
+         * Begins a renewal, and returns whether it has. Without memory, or for a slow client, they run one at a time.
+         */
         private boolean renewNext() {
             int bytes = running.isEmpty() ? 0 : RUNNING_BYTES;
             // A stream leaves as many permits as it takes, so that busy streams share them.
             boolean full = running.size() == RUNNING_MAX || running.size() > pipelined.availablePermits();
-            var id = full ? null : takeNext(bytes);
+            var id = full || (bytes != 0 && !responses.isReady(2 * LEASE_BYTES)) ? null : takeNext(bytes);
             if (id == null) {
                 return false;
             }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
@@ -108,7 +109,7 @@ final class LeaseServiceTest {
 
     /** Returns the response, which must be sent in small parts. */
     private byte[] streamed(String name, Bytes request) {
-        var method = (RpcMethod.Unary) new LeaseService(member, new Random(1))
+        var method = (RpcMethod.Unary) new LeaseService(member, new Random(1), new MemoryBudget(4L << 30))
                 .methods().stream()
                         .filter(each -> each.name().equals(name))
                         .findFirst()
@@ -142,7 +143,7 @@ final class LeaseServiceTest {
     }
 
     private RpcMethod.Bidirectional keepAlive() {
-        return new LeaseService(member, new Random(1))
+        return new LeaseService(member, new Random(1), new MemoryBudget(4L << 30))
                 .methods().stream()
                         .filter(RpcMethod.Bidirectional.class::isInstance)
                         .map(RpcMethod.Bidirectional.class::cast)

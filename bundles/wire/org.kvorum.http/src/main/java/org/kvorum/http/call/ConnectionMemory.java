@@ -44,6 +44,9 @@ public final class ConnectionMemory {
     /** The objects of an idle connection, approximately. */
     private static final int CONNECTION_BYTES = 4 * 1024;
 
+    /** A connection with a watch and a lease. */
+    private static final int IDLE_BYTES = 2 * CONNECTION_BYTES;
+
     /** A connection that uses no more than this is small. */
     private static final int SMALL_BYTES = 32 * 1024;
 
@@ -114,7 +117,7 @@ public final class ConnectionMemory {
         synchronized (untrustedConnections) {
             untrustedConnections.add(connection);
         }
-        connection.closeFuture().addListener(closed -> account.close());
+        connection.closeFuture().addListener(closed -> account.closeAfterLastTask());
         ChannelBacklog.install(connection, account.output);
         if (!admitted) {
             var _ = connection.close();
@@ -294,7 +297,12 @@ public final class ConnectionMemory {
                     : Math.min(next / 2, SPARE_BYTES_MAX);
             if (next > taken) {
                 boolean small = next <= SMALL_BYTES;
-                if (!take(next + spare - taken, untrusted, small, small ? all.bytesMax() : largeLimit())) {
+                long limit = small ? all.bytesMax() : largeLimit();
+                // Requests pile up behind responses that wait, and must leave memory for those of prompt clients.
+                if (next > IDLE_BYTES && output.isBehind()) {
+                    limit = all.bytesMax() / 16 * 13;
+                }
+                if (!take(next + spare - taken, untrusted, small, limit)) {
                     return false;
                 }
                 taken = next + spare;
@@ -329,6 +337,13 @@ public final class ConnectionMemory {
          */
         public Claim claim() {
             return new Claim(this);
+        }
+
+        /** The output of a closed connection is dropped at once, but its calls only by a task that is queued next. */
+        private void closeAfterLastTask() {
+            output.close();
+            results.close();
+            client.soon(() -> client.soon(this::close));
         }
 
         /** Returns everything but the claims, at the end of the connection. */

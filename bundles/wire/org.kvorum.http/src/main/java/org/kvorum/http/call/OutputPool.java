@@ -223,6 +223,11 @@ public final class OutputPool {
             return held;
         }
 
+        /** Returns whether output waits for the client, or for memory. */
+        boolean isBehind() {
+            return waits || client.hasBacklog();
+        }
+
         /** Returns the size of the whole pool. */
         public long poolBytes() {
             return bytesMax;
@@ -338,11 +343,7 @@ public final class OutputPool {
                     release.run();
                 }
             };
-            deliveries.add(() -> {
-                if (!client.later(0, complete)) {
-                    complete.run();
-                }
-            });
+            deliveries.add(() -> client.soon(complete));
         }
 
         /** Takes memory without waiting. Returns the action that returns it, which is thread-safe and idempotent. */
@@ -366,10 +367,7 @@ public final class OutputPool {
 
         /** Counts output that was just passed to the event loop, until that has written it to the channel. */
         public void handOver(long bytes) {
-            var release = take(bytes);
-            if (!client.later(0, release)) {
-                release.run();
-            }
+            client.soon(take(bytes));
         }
 
         private synchronized void count(long change) {

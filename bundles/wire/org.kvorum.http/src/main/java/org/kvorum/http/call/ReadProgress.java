@@ -108,6 +108,13 @@ final class ReadProgress {
         }
     }
 
+    /** Runs a task on the event loop, after the earlier ones; at once if there is no such loop. */
+    void soon(Runnable task) {
+        if (!later(0, task)) {
+            task.run();
+        }
+    }
+
     /** Closes the connection if it is stalled, also according to the system. Event loop only. */
     void disconnectIfStalled(long unreadBytes) {
         if (connection != null

@@ -3,6 +3,7 @@ package org.kvorum.http.grpc;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -33,8 +34,8 @@ final class StreamCall extends GrpcCall
     /** Whether a request has arrived; event loop only. */
     private boolean requested;
 
-    /** Whether the next request is held back until there is space for its response; event loop only. */
-    private boolean heldBack;
+    /** Whether the next request is held back until there is space for it and its response. */
+    private final AtomicBoolean heldBack = new AtomicBoolean();
 
     /** The only request, if it is large and not answered yet: the handler may keep it after the client has left. */
     private volatile @Nullable Bytes largeRequest;
@@ -98,7 +99,7 @@ final class StreamCall extends GrpcCall
         var opened = requests;
         if (opened != null && !isOver()) {
             opened.next(message);
-            heldBack = true;
+            heldBack.set(true);
             requestNext();
         }
     }
@@ -108,8 +109,8 @@ final class StreamCall extends GrpcCall
      * would fill the memory with responses.
      */
     private void requestNext() {
-        if (heldBack && call.isReady()) {
-            heldBack = false;
+        var opened = requests;
+        if (heldBack.get() && opened != null && !opened.isBusy() && call.isReady() && heldBack.getAndSet(false)) {
             call.request(1);
         }
     }
@@ -185,6 +186,7 @@ final class StreamCall extends GrpcCall
                 sent(length);
             }
         }
+        requestNext();
     }
 
     @Override

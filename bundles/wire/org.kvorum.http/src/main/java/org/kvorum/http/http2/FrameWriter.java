@@ -308,8 +308,7 @@ final class FrameWriter {
     /** Sends the settings and the window of the server. */
     void greet(long streamsMax) {
         boolean hasLimit = 0 < streamsMax && streamsMax < Integer.MAX_VALUE;
-        out.frame((hasLimit ? 3 : 2) * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
-        Frames.setting(out, Frames.SETTING_WINDOW_BYTES, Http2Connection.STREAM_WINDOW_BYTES);
+        out.frame((hasLimit ? 2 : 1) * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
         Frames.setting(out, Frames.SETTING_HEAD_BYTES_MAX, FrameReader.HEAD_BYTES_MAX);
         if (hasLimit) {
             Frames.setting(out, Frames.SETTING_STREAMS_MAX, (int) streamsMax);

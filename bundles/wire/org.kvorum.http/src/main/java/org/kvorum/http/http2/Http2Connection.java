@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
 
-    /** How much a client may send on one stream before the call has accepted it. */
-    static final int STREAM_WINDOW_BYTES = 1 << 20;
+    /** The window of each stream after the client has begun a long request. */
+    private static final int WIDE_WINDOW_BYTES = 1 << 20;
 
     /** A client that causes so much output without reading it is disconnected. */
     private static final long UNREAD_BYTES_MAX = 8L << 20;
@@ -67,6 +67,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private boolean draining;
 
     private int lastStream;
+
+    /** How much a client may send on one stream before the call has accepted it. The member must have room for that. */
+    int streamWindowBytes = Frames.DEFAULT_WINDOW_BYTES;
 
     /**
      * The highest stream that the server has ended before the client did. Frames may still be on their way for it, and
@@ -160,6 +163,15 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
                 reset(call, Http2Error.INTERNAL);
             }
         });
+    }
+
+    /** Lets long requests arrive without a round trip for each window. */
+    void widenWindows() {
+        if (streamWindowBytes < WIDE_WINDOW_BYTES) {
+            streamWindowBytes = WIDE_WINDOW_BYTES;
+            writer.out.frame(Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
+            Frames.setting(writer.out, Frames.SETTING_WINDOW_BYTES, WIDE_WINDOW_BYTES);
+        }
     }
 
     void reset(Http2Stream call, int code) {

@@ -35,6 +35,9 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     private static final int READY_BYTES = 32 * 1024;
 
+    /** The first frame of a long request has more. */
+    private static final int LONG_REQUEST_BYTES = 8 * 1024;
+
     final int id;
     final RequestHead head;
     private final Http2Connection connection;
@@ -52,7 +55,9 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     private boolean clientDone;
     private boolean clientDoneReported;
-    private int receivable = Http2Connection.STREAM_WINDOW_BYTES;
+    /** How much of the window the client has used, and how much of that the call has taken. */
+    private int received;
+
     private int consumed;
 
     /** How much memory the call uses, without its output. */
@@ -261,8 +266,8 @@ final class Http2Stream implements CallTransport, WebExchange {
      * @param frameBytes the size of the frame with its padding
      */
     boolean data(FrameInput in, int length, int frameBytes) {
-        receivable -= frameBytes;
-        if (receivable < 0) {
+        received += frameBytes;
+        if (received > connection.streamWindowBytes) {
             return false;
         }
         consumed += frameBytes - length;
@@ -273,9 +278,11 @@ final class Http2Stream implements CallTransport, WebExchange {
             read(in, end);
             if (in.position() < end && !over) {
                 int left = end - in.position();
-                held = new FrameInput(left);
+                // A power of two, so that it does not grow beyond the window.
+                held = new FrameInput(Integer.highestOneBit(2 * left - 1));
                 held.add(in, left);
             }
+            updateWindow();
         }
         if (!use(receivedBytes())) {
             held = null;
@@ -298,9 +305,9 @@ final class Http2Stream implements CallTransport, WebExchange {
     }
 
     /** Returns the message if there is memory to decode it, otherwise a rejection. */
-    private InboundMessage admit(InboundMessage received, CallEvents receiver) {
-        if (received.refusal() != null || reserve(receiver.decodedBytes(received.message()))) {
-            return received;
+    private InboundMessage admit(InboundMessage request, CallEvents receiver) {
+        if (request.refusal() != null || reserve(receiver.decodedBytes(request.message()))) {
+            return request;
         }
         messages.refuse();
         return noMemory();
@@ -323,8 +330,8 @@ final class Http2Stream implements CallTransport, WebExchange {
     }
 
     /** Changes the memory for the received data. Returns {@code false} if there is not enough. */
-    private boolean use(long received) {
-        long now = over ? 0 : bytes(head) + received;
+    private boolean use(long dataBytes) {
+        long now = over ? 0 : bytes(head) + dataBytes;
         if (!connection.memory().use(now - used)) {
             return false;
         }
@@ -353,6 +360,7 @@ final class Http2Stream implements CallTransport, WebExchange {
             if (held != null && held.remaining() == 0) {
                 held = null;
             }
+            updateWindow();
             var _ = use(receivedBytes());
         }
         if (clientDone && held == null && !clientDoneReported && events != null && !over) {
@@ -374,9 +382,16 @@ final class Http2Stream implements CallTransport, WebExchange {
         }
         delivering = false;
         consumed += in.position() - start;
-        if (consumed >= Http2Connection.STREAM_WINDOW_BYTES / 2 && !clientDone && !over) {
+    }
+
+    /** Asks for more data only when the call has taken all, so that the rest waits in the client. */
+    private void updateWindow() {
+        if ((isCall ? messages.bytes() : consumed) >= LONG_REQUEST_BYTES) {
+            connection.widenWindows();
+        }
+        if (held == null && consumed >= connection.streamWindowBytes / 2 && !clientDone && !over) {
             Frames.windowUpdate(connection.writer.out, id, consumed);
-            receivable += consumed;
+            received -= consumed;
             consumed = 0;
         }
     }

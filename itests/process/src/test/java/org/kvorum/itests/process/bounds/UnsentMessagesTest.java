@@ -50,12 +50,6 @@ final class UnsentMessagesTest {
     /** For the hub's own budget, the write buffer, and the copies that threads are working on. */
     private static final long SLACK_BYTES = 8 << 20;
 
-    /** For the copies of the messages that the gateway's threads are converting to JSON. */
-    private static final long JSON_BYTES = 4 << 20;
-
-    /** The objects of a closed connection, without any message, stay until its event loop has run its last task. */
-    private static final long CLOSED_BYTES = 4 << 10;
-
     private static final int SAMPLES = 4;
     private static final int CLIENTS = 100;
 
@@ -198,8 +192,7 @@ final class UnsentMessagesTest {
                 samples.add(sample);
             }
         }
-        var closed = fixture.heap();
-        samples.add(new Sample(closed.liveBytes(), closed.countedBytes() + CLOSED_BYTES * work.clients()));
+        samples.add(fixture.heap());
         fixture.await("the end of the calls", () -> {
             // Each sample is a full collection. On a busy machine, frequent ones leave the member no time to work.
             MemberProcess.pause(Duration.ofSeconds(1));
@@ -212,8 +205,7 @@ final class UnsentMessagesTest {
                 .max(Comparator.comparingLong(sample -> sample.liveBytes() - sample.countedBytes() / 4 * 5))
                 .orElseThrow();
         var summary = (worst.liveBytes() - idle) / 1024 + " KiB live, " + worst.countedBytes() / 1024 + " KiB counted";
-        long slack = SLACK_BYTES + (transport.isGrpc() ? 0 : JSON_BYTES);
-        assertThat(worst.liveBytes() - idle).as(summary).isLessThan(worst.countedBytes() / 4 * 5 + slack);
+        assertThat(worst.liveBytes() - idle).as(summary).isLessThan(worst.countedBytes() / 4 * 5 + SLACK_BYTES);
         return summary + ", at most " + (peak(samples) >> 10) + " KiB";
     }
 

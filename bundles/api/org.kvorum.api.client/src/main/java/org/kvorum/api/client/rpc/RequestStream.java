@@ -10,6 +10,14 @@ public interface RequestStream {
     /** Receives a request. */
     void next(Bytes request);
 
+    /**
+     * Returns whether enough requests wait for their responses. A transport with flow control then holds further ones
+     * back until the next response. Any thread.
+     */
+    default boolean isBusy() {
+        return false;
+    }
+
     /** Called when the client sends no more requests. By default, the responses continue. */
     default void halfClosed() {}
 
