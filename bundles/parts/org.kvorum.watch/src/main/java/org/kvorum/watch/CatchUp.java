@@ -83,7 +83,7 @@ final class CatchUp {
 
     private void serveNear(List<Watcher> near, long processed) {
         if (!near.isEmpty()) {
-            var events = recent.eventsFrom(lowest(near, 0), PASS_EVENTS_MAX);
+            var events = recent.eventsFrom(lowest(near, 0), eventsMax(near));
             serve(near, events, events.isEmpty() ? processed : lastOf(events), processed);
         }
     }
@@ -107,7 +107,7 @@ final class CatchUp {
             // A compaction ran meanwhile; the next pass handles it.
             return;
         }
-        adaptTo(history.events());
+        adaptTo(history.events(), eventsMax(far));
         long last = history.lastRevision();
         sweep = last + 1;
         long begin = from;
@@ -139,7 +139,7 @@ final class CatchUp {
      * Adapts the number of events in a pass: large values must not fill the memory, and small ones should not need many
      * passes.
      */
-    private void adaptTo(List<KvEvent> events) {
+    private void adaptTo(List<KvEvent> events, int eventsMax) {
         long bytes = 0;
         for (var event : events) {
             bytes += event.encoded().length();
@@ -147,8 +147,14 @@ final class CatchUp {
         if (bytes > PASS_BYTES) {
             passEvents = Math.max(PASS_EVENTS_MIN, passEvents / 2);
         } else if (bytes < PASS_BYTES / 2) {
-            passEvents = Math.min(PASS_EVENTS_MAX, passEvents * 2);
+            passEvents = passEvents * 2;
         }
+        passEvents = Math.min(passEvents, eventsMax);
+    }
+
+    /** Each pass indexes all its watchers, so it takes as many events. Otherwise the cost would be their product. */
+    private static int eventsMax(List<Watcher> watchers) {
+        return Math.max(PASS_EVENTS_MAX, watchers.size());
     }
 
     private void serve(List<Watcher> watchers, List<KvEvent> events, long last, long processed) {
