@@ -415,7 +415,7 @@ public final class Setting<T> {
     public static final Setting<Long> COMPACTION_BATCH_LIMIT = number(
             FEATURES, "compaction-batch-limit", 0, "Compaction works in batches of this many revisions; 0 for 1000.");
     public static final Setting<Duration> COMPACTION_SLEEP_INTERVAL = duration(
-            FEATURES, "compaction-sleep-interval", Duration.ZERO, "Interval between compaction batches; 0 for 10ms.");
+            FEATURES, "compaction-sleep-interval", Duration.ZERO, "Shortest pause between compaction batches.");
     public static final Setting<Duration> WATCH_PROGRESS_NOTIFY_INTERVAL = duration(
             FEATURES,
             "watch-progress-notify-interval",

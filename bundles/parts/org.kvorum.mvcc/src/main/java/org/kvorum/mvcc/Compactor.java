@@ -205,16 +205,16 @@ final class Compactor {
             var root = published.get().root();
             int looked = 0;
             try (var view = backend.view();
-                    var cursor = view.cursor(Bucket.KEY, from, RevisionKey.start(job.revision + 1))) {
+                    var cursor = view.scan(Bucket.KEY, from, RevisionKey.start(job.revision + 1))) {
                 while (looked < options.compactionBatchLimit() && cursor.next()) {
                     looked++;
-                    var key = cursor.key();
-                    var value = cursor.value();
+                    var key = cursor.key().unsafeView();
+                    var value = cursor.value().unsafeView();
                     var change = RevisionKey.decode(key);
                     var entry = root.find(RecordCodec.key(value));
                     boolean stays = entry != null && stays(entry, change);
                     if (!stays) {
-                        batch.deleteExisting(Bucket.KEY, key.compact(), value.length());
+                        batch.deleteExisting(Bucket.KEY, cursor.key().copy(), value.length());
                     }
                     hasher.add(change, key, value, () -> stays);
                     from = RevisionKey.encode(change.main(), change.sub() + 1, false);

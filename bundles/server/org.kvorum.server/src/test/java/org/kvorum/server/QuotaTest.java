@@ -74,7 +74,8 @@ final class QuotaTest {
             for (int round = 0; round < 5; round++) {
                 var puts = new ArrayList<RequestOp>();
                 for (int i = 0; i < keys; i++) {
-                    puts.add(new RequestOp.Put(new PutRequest(Bytes.utf8("k" + round + "/" + i), Bytes.EMPTY, 0, false, false, false)));
+                    puts.add(new RequestOp.Put(
+                            new PutRequest(Bytes.utf8("k" + round + "/" + i), Bytes.EMPTY, 0, false, false, false)));
                     if (puts.size() == 100) {
                         get(first.propose(new TxnRequest(List.of(), List.copyOf(puts), List.of()), Caller.process()));
                         puts.clear();
@@ -173,7 +174,8 @@ final class QuotaTest {
         return new LocalCluster(directory)
                 .with("storage-engine", engine)
                 .with("quota-backend-bytes", "" + QUOTA)
-                .with("compaction-batch-limit", "10");
+                .with("compaction-batch-limit", "10")
+                .with("compaction-sleep-interval", "10000000");
     }
 
     private static void compact(KvorumMember member) throws Exception {

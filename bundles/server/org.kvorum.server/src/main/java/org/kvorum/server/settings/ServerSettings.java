@@ -139,10 +139,9 @@ public final class ServerSettings {
 
     public KvOptions store(MemoryBudget memory, Hints hints) {
         int limit = count(Setting.COMPACTION_BATCH_LIMIT);
-        var pause = get(Setting.COMPACTION_SLEEP_INTERVAL);
         return new KvOptions(
                 limit <= 0 ? KvOptions.DEFAULT.compactionBatchLimit() : limit,
-                pause.isZero() ? KvOptions.DEFAULT.compactionSleepInterval() : pause,
+                get(Setting.COMPACTION_SLEEP_INTERVAL),
                 HeapUse.indexBytesMax(memory),
                 memory.part(Share.RECORD_CACHE),
                 memory.part(Share.WATCH_HISTORY),
