@@ -27,6 +27,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.snapshot.BatchConsumer;
+import org.kvorum.api.snapshot.RecordVisitor;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.SnapshotContent;
@@ -145,6 +146,11 @@ class ScrubTest {
                 flip(file);
             }
             return format.check(disk, file);
+        }
+
+        @Override
+        public long scan(Disk disk, Path file, RecordVisitor visitor) throws IOException {
+            return format.scan(disk, file, visitor);
         }
 
         @Override

@@ -67,6 +67,13 @@ public interface SnapshotFormat {
     long read(Disk disk, Path file, BatchConsumer consumer) throws IOException;
 
     /**
+     * Reads a file like {@link #read}, but only lends each record, which is faster.
+     *
+     * @return the size of the snapshot in it, without data after that
+     */
+    long scan(Disk disk, Path file, RecordVisitor visitor) throws IOException;
+
+    /**
      * Checks a file, locks it, and opens it as a store that changes it in place. The store never syncs the file.
      *
      * @param cacheBytesMax the maximum memory for its cache

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.BatchConsumer;
+import org.kvorum.api.snapshot.RecordVisitor;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.DatabaseView;
 import org.kvorum.api.storage.Hints;
@@ -67,6 +68,16 @@ public final class BboltFormat implements SnapshotFormat {
             var batches = new Batches(consumer);
             new TreeReader(PageFile.open(source, file), batches::add).read();
             return batches.finish();
+        }
+    }
+
+    @Override
+    public long scan(Disk disk, Path file, RecordVisitor visitor) throws IOException {
+        try (var source = disk.openForReading(file)) {
+            var pages = PageFile.open(source, file);
+            pages.checkBothMetaPages();
+            TreeReader.lending(pages, visitor).read();
+            return pages.meta().end() * pages.meta().pageSize();
         }
     }
 

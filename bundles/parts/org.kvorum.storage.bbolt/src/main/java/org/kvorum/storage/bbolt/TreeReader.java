@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.snapshot.RecordVisitor;
 import org.kvorum.api.storage.BucketSize;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
@@ -22,7 +23,7 @@ final class TreeReader {
     private static final int DEPTH_MAX = 64;
 
     private final PageFile pages;
-    private final @Nullable RecordConsumer target;
+    private final @Nullable RecordVisitor target;
     private final PageSums sums = new PageSums();
     private final List<Bucket> buckets = new ArrayList<>();
 
@@ -35,6 +36,7 @@ final class TreeReader {
     private final BitSet used = new BitSet();
 
     private @Nullable PageHint hint;
+    private boolean lends;
     private long pagesRead;
 
     // the size of the bucket of keys
@@ -46,7 +48,7 @@ final class TreeReader {
     private int keysDepth = -1;
 
     /** Creates a reader; without a target, it only checks the file. */
-    TreeReader(PageFile pages, @Nullable RecordConsumer target) {
+    TreeReader(PageFile pages, @Nullable RecordVisitor target) {
         this.buffer = PageBuffer.take(pages.meta().pageSize());
         this.pages = pages;
         this.target = target;
@@ -59,9 +61,11 @@ final class TreeReader {
         return reader;
     }
 
-    /** Receives each record. */
-    interface RecordConsumer {
-        void accept(Bucket bucket, Bytes key, Bytes value) throws IOException;
+    /** Returns a reader whose target keeps no record, so that all leaves can be read into one buffer. */
+    static TreeReader lending(PageFile pages, RecordVisitor target) {
+        var reader = new TreeReader(pages, target);
+        reader.lends = true;
+        return reader;
     }
 
     /** Reads all buckets. Call it once. */
@@ -149,7 +153,7 @@ final class TreeReader {
                 throw new CorruptPageException(
                         branch.elementAt(i) + 8, "child " + i + " is page " + Long.toUnsignedString(child));
             }
-            boolean dropped = bucket != null && target == null;
+            boolean dropped = bucket != null && (target == null || lends);
             if (dropped && block.isEmpty() && i > 0 && height == 0) {
                 int pagesMax =
                         Math.max(1, PageBuffer.BLOCK_BYTES_MAX / pages.meta().pageSize());
@@ -213,6 +217,9 @@ final class TreeReader {
      */
     private void bucket(Bucket bucket, Bytes value, int at) throws IOException, CorruptPageException {
         buckets.add(bucket);
+        if (target != null) {
+            target.begin(bucket);
+        }
         var content = BucketValue.decode(value, at, bucket.name());
         if (content.inline() != null) {
             records(bucket, content.inline());

@@ -43,32 +43,28 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     public Summary summarize(Path database) throws IOException {
         requireUnused(database);
         var disk = parts.environment().disk();
-        var outline = parts.databases().check(disk, database);
-        var summarizer = new Summarizer(outline.buckets());
+        var summarizer = new Summarizer();
         try {
-            parts.databases()
-                    .read(
-                            disk,
-                            database,
-                            batch -> batch.writes()
-                                    .forEach(record -> summarizer.add(
-                                            record.bucket(), record.key(), Objects.requireNonNull(record.value()))));
+            return summarizer.finish(parts.databases().scan(disk, database, summarizer));
         } catch (StorageException | WireFormatException e) {
             throw new IOException(database + ": " + e.getMessage(), e);
         }
-        return summarizer.finish(outline.sizeBytes());
     }
 
     @Override
     public Summary summarize(MemberSettings member) throws IOException {
         return read(member, true, state -> {
-            var summarizer = new Summarizer(Bucket.all());
+            var summarizer = new Summarizer();
             try (var view = state.backend().view();
                     var snapshot = parts.databases().snapshot(view, Bucket.all())) {
                 for (var bucket : Bucket.all()) {
-                    try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+                    summarizer.begin(bucket);
+                    try (var cursor = view.scan(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
                         while (cursor.next()) {
-                            summarizer.add(bucket, cursor.key(), cursor.value());
+                            summarizer.accept(
+                                    bucket,
+                                    cursor.key().unsafeView(),
+                                    cursor.value().unsafeView());
                         }
                     }
                 }
