@@ -98,7 +98,12 @@ final class MvccStore implements KvStore {
         this.hashes = new StoreHashes(backend, this::published, compactionHashes, series);
         Restorer.Restored restored;
         try (var view = backend.view()) {
-            restored = Restorer.restore(view, options.indexBytesMax(), options.hints(), backend.foundStamp());
+            restored = Restorer.restore(
+                    view,
+                    options.indexBytesMax(),
+                    options.hints(),
+                    backend.foundStamp(),
+                    backend.uncheckedKeyRecords());
         }
         restored.attach(leases);
         this.writer = new RevisionWriter(

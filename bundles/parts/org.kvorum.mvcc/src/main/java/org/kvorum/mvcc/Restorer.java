@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.KvStore;
@@ -55,6 +56,7 @@ final class Restorer {
     private final long finished;
     private long newest = 1;
     private long readBytes;
+    private long records;
 
     /** What the keys are charged for, but may not need. It is no reason to refuse a start. */
     private long gapBytes;
@@ -116,14 +118,16 @@ final class Restorer {
 
     /**
      * Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is valid.
+     *
+     * @param expected see {@link org.kvorum.api.storage.Backend#uncheckedKeyRecords}
      */
-    static Restored restore(StoreView view, long bytesMax, Hints hints, Bytes stamp) {
+    static Restored restore(StoreView view, long bytesMax, Hints hints, Bytes stamp, OptionalLong expected) {
         var hint = IndexHint.ofStamp(stamp);
-        var restored = hint == null ? null : new Restorer(view, bytesMax).withHint(hints, hint);
+        var restored = hint == null ? null : new Restorer(view, bytesMax).withHint(hints, hint, expected);
         return restored == null ? restore(view, bytesMax) : restored;
     }
 
-    private @Nullable Restored withHint(Hints hints, IndexHint hint) {
+    private @Nullable Restored withHint(Hints hints, IndexHint hint, OptionalLong expected) {
         long compacted = Math.max(scheduled, finished);
         if (hint.revision() < compacted) {
             return unusable("it is older than the last compaction");
@@ -140,7 +144,10 @@ final class Restorer {
         } catch (IOException | WireFormatException | StorageException e) {
             return unusable(String.valueOf(e.getMessage()));
         }
-        return readAfter(hint);
+        var restored = readAfter(hint);
+        return records == expected.orElse(records)
+                ? restored
+                : unusable("the store has another number of records, as during a compaction");
     }
 
     private static @Nullable Restored unusable(String reason) {
@@ -151,6 +158,7 @@ final class Restorer {
     private void add(@Nullable KeyEntry entry, long lease) {
         if (entry != null) {
             tree.insert(entry);
+            entry.forEachChange(newest, _ -> records++);
             gapBytes += HeapArrays.gapBytes(entry.key().length);
             if (lease != 0) {
                 attached.put(entry.keyBytes(), lease);
@@ -191,6 +199,7 @@ final class Restorer {
                 var found = new Found(
                         RevisionKey.decode(cursor.key().unsafeView()), RecordCodec.header(record), record.length());
                 batch.add(found);
+                records++;
                 readBytes += record.length();
                 keyBytes += HeapArrays.bytes(found.key.length);
                 // The limit is checked after each batch, whose keys must not fill the heap before.

@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.storage.Hints;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.spi.storage.Bucket;
 import org.kvorum.support.HintFiles;
 
 /** An index from a hint must equal the one from all records, and a hint that is not proved must not be used. */
@@ -25,6 +28,7 @@ final class IndexHintTest {
     private final MemoryDisk disk = new MemoryDisk();
     private final BenchBackend backend = new BenchBackend();
     private Bench bench;
+    private OptionalLong expected = OptionalLong.empty();
 
     IndexHintTest() throws IOException {
         disk.createDirectories(DIRECTORY);
@@ -92,6 +96,40 @@ final class IndexHintTest {
         assertThat(restored.hint()).extracting(IndexHint::revision).isEqualTo(hinted);
         assertThat(restored.readBytes()).isBetween(1L, 30L);
         assertThat(restored.revision()).isEqualTo(hinted + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void hintIsUsedOnlyIfItAccountsForEveryRecord(long seed) {
+        var random = new SplittableRandom(seed);
+        int used = 0;
+        for (int round = 0; round < 30; round++) {
+            for (int step = 0; step < 40; step++) {
+                change(random);
+                bench.loop.runAll();
+            }
+            expected = OptionalLong.empty();
+            if (restore().hint() != null) {
+                used++;
+                long records = records();
+                for (long count = records - 1; count <= records + 1; count++) {
+                    expected = OptionalLong.of(count);
+                    assertThat(restore().hint() != null).isEqualTo(count == records);
+                }
+            }
+        }
+        assertThat(used).isGreaterThan(20);
+    }
+
+    private long records() {
+        long count = 0;
+        try (var view = backend.view();
+                var cursor = view.cursor(Bucket.KEY, Bytes.EMPTY, Bytes.EMPTY)) {
+            while (cursor.next()) {
+                count++;
+            }
+        }
+        return count;
     }
 
     @Test
@@ -167,7 +205,7 @@ final class IndexHintTest {
 
     private Restorer.Restored restore() {
         try (var view = backend.view()) {
-            return Restorer.restore(view, Long.MAX_VALUE, backend.hints, backend.stamp);
+            return Restorer.restore(view, Long.MAX_VALUE, backend.hints, backend.stamp, expected);
         }
     }
 

@@ -4,6 +4,7 @@ package org.kvorum.storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,7 @@ public final class BufferedBackend implements Backend {
     private final ReentrantLock engineLock = new ReentrantLock();
     private final WriteBuffers buffers;
     private final Bytes foundStamp;
+    private final OptionalLong uncheckedKeyRecords;
 
     private volatile boolean durable;
     private volatile OpenStore store;
@@ -94,6 +96,7 @@ public final class BufferedBackend implements Backend {
         found = prepared.applied();
         accounts = prepared.accounts();
         foundStamp = accounts.foundStamp();
+        uncheckedKeyRecords = accounts.uncheckedKeys();
         buffers = new WriteBuffers(options, commitLoop, prepared, found, this::flush);
     }
 
@@ -154,6 +157,11 @@ public final class BufferedBackend implements Backend {
     @Override
     public Bytes foundStamp() {
         return foundStamp;
+    }
+
+    @Override
+    public OptionalLong uncheckedKeyRecords() {
+        return uncheckedKeyRecords;
     }
 
     @Override

@@ -4,6 +4,7 @@ package org.kvorum.storage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,11 @@ final class ReportingStore implements DatabaseStore {
     @Override
     public Optional<BucketSize> keysSize() {
         return store instanceof DatabaseStore database ? database.keysSize() : Optional.empty();
+    }
+
+    @Override
+    public OptionalLong recordCount(Bucket bucket) {
+        return reporting(() -> store.recordCount(bucket));
     }
 
     @Override

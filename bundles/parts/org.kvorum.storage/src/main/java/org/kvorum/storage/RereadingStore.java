@@ -4,6 +4,7 @@ package org.kvorum.storage;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.DatabaseStore;
@@ -88,6 +89,11 @@ final class RereadingStore implements Store {
     @Override
     public long diskBytes() {
         return store.diskBytes();
+    }
+
+    @Override
+    public OptionalLong recordCount(Bucket bucket) {
+        return twice(() -> store.recordCount(bucket));
     }
 
     @Override

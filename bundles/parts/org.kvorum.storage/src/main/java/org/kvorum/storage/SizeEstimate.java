@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
@@ -51,6 +52,7 @@ final class SizeEstimate {
     private boolean exact;
 
     private Bytes foundStamp = Bytes.EMPTY;
+    private OptionalLong uncheckedKeys = OptionalLong.empty();
 
     /** Whether the store has a stamp that the next batch must delete, because it is no longer valid. */
     private boolean stampIsStale;
@@ -99,14 +101,22 @@ final class SizeEstimate {
             accounts.load(view);
         }
         boolean counted = !current || !(shared || store.isComplete());
+        var stamp = view.get(BUCKET, STAMP);
+        if (counted && binding && stamp != null) {
+            // The index is built from a hint of this many records, or from all records, which the engine then counts.
+            var count = store.recordCount(Bucket.KEY);
+            accounts.uncheckedKeys = count.orElse(0) > 0 ? count : OptionalLong.empty();
+        }
         if (counted) {
             for (var bucket : Bucket.all()) {
+                if (bucket.equals(Bucket.KEY) && accounts.uncheckedKeys.isPresent()) {
+                    continue;
+                }
                 var known = bucket.equals(Bucket.KEY) ? store.keysSize() : Optional.<BucketSize>empty();
                 accounts.count(bucket, known.orElseGet(() -> measure(bucket, view)), view, binding);
             }
         }
         accounts.exact = binding || (counted && !shared);
-        var stamp = view.get(BUCKET, STAMP);
         if (stamp != null) {
             accounts.stampIsStale = !current || !(binding || store.isComplete());
             accounts.foundStamp = accounts.stampIsStale ? Bytes.EMPTY : stamp.compact();
@@ -118,6 +128,11 @@ final class SizeEstimate {
     /** Returns the stamp that the store had when it was opened; empty if there was none that is valid. */
     Bytes foundStamp() {
         return foundStamp;
+    }
+
+    /** See {@link Backend#uncheckedKeyRecords}. */
+    OptionalLong uncheckedKeys() {
+        return uncheckedKeys;
     }
 
     /** Returns the size of a record in a page. */

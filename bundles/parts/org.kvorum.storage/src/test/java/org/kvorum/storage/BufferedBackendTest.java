@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,25 @@ final class BufferedBackendTest {
 
         store.complete = true;
         assertThat(new BufferedBackend(store, true, OPTIONS, loop).foundStamp()).isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
+    void keysAreLeftUncheckedOnlyWithAStampAndACount() {
+        put(1, "one");
+        commit();
+        store.records = OptionalLong.of(1);
+        assertThat(new BufferedBackend(store, true, OPTIONS, loop).uncheckedKeyRecords())
+                .isEmpty();
+
+        var unused = backend.stamp(key(7));
+        commit();
+        assertThat(new BufferedBackend(store, true, OPTIONS, loop).uncheckedKeyRecords())
+                .hasValue(1);
+
+        store.memory.write(new WriteBatch().delete(Bucket.KEY, key(1)));
+        store.records = OptionalLong.of(0);
+        assertThatThrownBy(() -> new BufferedBackend(store, true, OPTIONS, loop))
+                .isInstanceOf(CorruptStoreException.class);
     }
 
     @Test
@@ -750,6 +770,13 @@ final class BufferedBackendTest {
         @Override
         public boolean reclaimsByItself() {
             return reclaimsByItself;
+        }
+
+        private OptionalLong records = OptionalLong.empty();
+
+        @Override
+        public OptionalLong recordCount(Bucket bucket) {
+            return records;
         }
 
         @Override

@@ -2,6 +2,7 @@
 package org.kvorum.api.storage;
 
 import java.io.IOException;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,14 @@ public interface Backend extends AutoCloseable {
      * software, such as etcd, may have changed the store after it.
      */
     Bytes foundStamp();
+
+    /**
+     * Returns the number of records that {@link Bucket#KEY} had in that store, if nobody has checked that they are all
+     * there. An index from a hint is then valid only if it has as many.
+     */
+    default OptionalLong uncheckedKeyRecords() {
+        return OptionalLong.empty();
+    }
 
     /**
      * Keeps all writes in memory until {@link #resumeCommits}. If the backend is closed before that, they are dropped,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.spi.storage;
 
+import java.util.OptionalLong;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -41,6 +42,15 @@ public interface Store extends AutoCloseable {
      */
     default boolean isComplete() {
         return false;
+    }
+
+    /**
+     * Returns the number of records in a bucket, if the engine knows it without reading them. A cursor over the whole
+     * bucket must then throw {@link CorruptStoreException} if it finds another number. This lets a large store that is
+     * not {@linkplain #isComplete complete} start without reading its values.
+     */
+    default OptionalLong recordCount(Bucket bucket) {
+        return OptionalLong.empty();
     }
 
     /**

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
@@ -133,6 +134,16 @@ final class XodusStore implements Store {
         if (log.readBytes(stored, tip.pageAddress) < length || !Arrays.equals(stored, 0, length, written, 0, length)) {
             throw new CorruptStoreException(
                     "the end of the last file in " + environment.getLocation() + " has changed since it was written");
+        }
+    }
+
+    @Override
+    public OptionalLong recordCount(Bucket bucket) {
+        var tree = trees.get(bucket);
+        try {
+            return OptionalLong.of(tree == null ? 0 : environment.computeInReadonlyTransaction(tree.records()::count));
+        } catch (RuntimeException e) {
+            throw failure("read", e);
         }
     }
 
