@@ -146,7 +146,9 @@ final class Floods {
             send(to, SETTINGS, 0, 0, "0004" + number(0));
             send(to, WINDOW_UPDATE, 0, 0, number(1 << 20));
             send(to, HEADERS, END_HEADERS, 1, CALL);
-            send(to, DATA, 0, 1, message);
+            // A long message in two frames makes the server widen its windows.
+            send(to, DATA, 0, 1, "00" + number(10_001) + "00".repeat(10_000));
+            send(to, DATA, 0, 1, "00");
             IntStream.range(0, n / 128).forEach(i -> send(to, DATA, 0, 1, message.repeat(1024)));
             for (int i = 0; i < n; i++) {
                 send(to, WINDOW_UPDATE, 0, 1, number(16));
