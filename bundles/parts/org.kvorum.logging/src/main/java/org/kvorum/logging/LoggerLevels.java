@@ -12,9 +12,18 @@ import java.util.Set;
  * @param overrides the levels of {@code --logger-levels}, by the name of a logger or of its package
  */
 record LoggerLevels(LogLevel root, Map<String, LogLevel> overrides) {
-    /** The libraries of the distribution. Their informational lines are of no use to an operator. */
-    private static final Set<String> LIBRARIES =
-            Set.of("io.netty", "jetbrains.exodus", "org.apache.felix", "org.jline", "software.amazon");
+    /**
+     * The libraries of the distribution. Their informational lines are of no use to an operator, and their debug lines
+     * may have credentials and data.
+     */
+    private static final Set<String> LIBRARIES = Set.of(
+            "io.netty",
+            "jetbrains.exodus",
+            "org.apache.felix",
+            "org.apache.hc",
+            "org.jline",
+            "org.xbill",
+            "software.amazon");
 
     /** Netty logs an error here if a connection ends after its event loop, which can happen at any shutdown. */
     private static final String AFTER_SHUTDOWN = "io.netty.util.concurrent.DefaultPromise.rejectedExecution";

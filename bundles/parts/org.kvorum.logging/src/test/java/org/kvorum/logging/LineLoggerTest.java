@@ -136,9 +136,11 @@ class LineLoggerTest {
         assertThat(loggers.getLogger("org.kvorum.A").isInfoEnabled()).isFalse();
     }
 
-    @Test
-    void librariesLogOnlyWarningsAndErrors() {
-        var logger = logger("io.netty.Thing", LogLevel.DEBUG, LineFormat.JSON);
+    /** At the level debug, HttpClient logs the headers and bodies of all requests to S3. */
+    @ParameterizedTest
+    @ValueSource(strings = {"io.netty.Thing", "org.apache.hc.client5.http.wire", "org.xbill.DNS.Lookup"})
+    void librariesLogOnlyWarningsAndErrors(String name) {
+        var logger = logger(name, LogLevel.DEBUG, LineFormat.JSON);
 
         assertThat(logger.isInfoEnabled()).isFalse();
         assertThat(logger.isWarnEnabled()).isTrue();
