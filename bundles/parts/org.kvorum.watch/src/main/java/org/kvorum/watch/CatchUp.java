@@ -25,6 +25,11 @@ final class CatchUp {
     private static final int PASS_EVENTS_MIN = 16;
     private static final long PASS_BYTES = 2L << 20;
 
+    /**
+     * Limits a pass with more events. Live watchers wait for it, and most streams take only a part of what it finds.
+     */
+    private static final int VISITS_PER_WATCHER = 8;
+
     private final LoopWatchHub hub;
     private final KvStore store;
     private final DroppedRevisions dropped;
@@ -84,7 +89,7 @@ final class CatchUp {
     private void serveNear(List<Watcher> near, long processed) {
         if (!near.isEmpty()) {
             var events = recent.eventsFrom(lowest(near, 0), eventsMax(near));
-            serve(near, events, events.isEmpty() ? processed : lastOf(events), processed);
+            var _ = serve(near, events, events.isEmpty() ? processed : lastOf(events), processed);
         }
     }
 
@@ -109,10 +114,13 @@ final class CatchUp {
         }
         adaptTo(history.events(), eventsMax(far));
         long last = history.lastRevision();
-        sweep = last + 1;
         long begin = from;
         far.removeIf(watcher -> watcher.nextRevision < begin || watcher.nextRevision > last);
-        serve(far, history.events(), last, processed);
+        long served = serve(far, history.events(), last, processed);
+        sweep = served + 1;
+        if (served < last) {
+            passEvents = Math.min(passEvents, PASS_EVENTS_MAX);
+        }
     }
 
     /** Serves the watchers whose next revision is too large for memory. */
@@ -157,11 +165,13 @@ final class CatchUp {
         return Math.max(PASS_EVENTS_MAX, watchers.size());
     }
 
-    private void serve(List<Watcher> watchers, List<KvEvent> events, long last, long processed) {
+    /** Returns the last revision of the pass, which is at most that of the events, {@code end}. */
+    private long serve(List<Watcher> watchers, List<KvEvent> events, long end, long processed) {
         hub.nextRound();
         var index = new WatcherIndex(random);
         watchers.forEach(index::add);
-        matching.match(index, events);
+        int count = matching.match(index, events, PASS_EVENTS_MAX, (long) VISITS_PER_WATCHER * watchers.size());
+        long last = count < events.size() ? events.get(count).modRevision() - 1 : end;
         for (var watcher : watchers) {
             watcher.bucket = null;
             long next = last + 1;
@@ -175,6 +185,7 @@ final class CatchUp {
             }
             advance(watcher, next, processed);
         }
+        return last;
     }
 
     private void advance(Watcher watcher, long nextRevision, long processed) {

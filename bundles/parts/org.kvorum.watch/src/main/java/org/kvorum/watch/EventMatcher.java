@@ -33,6 +33,7 @@ final class EventMatcher {
     private int index;
     private List<KvEvent> events = List.of();
     private long selectionsLeft;
+    private long visits;
 
     /** The result of {@link #locate} while that runs. */
     private @Nullable Map<Watcher, Span> located;
@@ -46,16 +47,32 @@ final class EventMatcher {
 
     /** Returns the watchers that receive any of the events, each with its selection. Valid until the next round. */
     List<Watcher> match(WatcherIndex watchers, List<KvEvent> events) {
+        var _ = match(watchers, events, events.size(), 0);
+        return matched;
+    }
+
+    /**
+     * Gives the watchers their selections from the first revisions, and returns how many events those have.
+     *
+     * @param eventsMin so many events are matched at any cost
+     * @param visitsMax further revisions are left out once events have met their watchers so often
+     */
+    int match(WatcherIndex watchers, List<KvEvent> events, int eventsMin, long visitsMax) {
         matched.clear();
+        visits = 0;
         this.events = events;
         selectionsLeft = (long) SELECTIONS_MAX + events.size();
         none = Selection.none(new EventSet(store, events, roundBytesMax));
         for (int i = 0; i < events.size(); i++) {
+            if (i >= eventsMin && visits > visitsMax && events.get(i).modRevision() != event.modRevision()) {
+                this.events = events.subList(0, i);
+                break;
+            }
             index = i;
             event = events.get(i);
             watchers.visit(event.key(), this);
         }
-        return matched;
+        return this.events.size();
     }
 
     /**
@@ -82,6 +99,7 @@ final class EventMatcher {
 
     /** Called by the index for every watcher of the event's key. */
     void add(Watcher watcher) {
+        visits++;
         if (!watcher.wants(event)) {
             return;
         }

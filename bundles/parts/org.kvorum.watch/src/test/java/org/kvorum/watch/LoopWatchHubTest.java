@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -104,6 +105,61 @@ final class LoopWatchHubTest {
             }
             assertThat(events).isZero();
         }
+    }
+
+    /** Returns a stream of a hub that has none of the earlier changes in memory. */
+    private WatchStream streamOfNewHub() {
+        return LoopWatchHub.open(
+                        store,
+                        new WatchOptions(INTERVAL, 300, (caller, keys) -> ""),
+                        new Random(7),
+                        loop,
+                        HubLimits.of(24 << 20),
+                        Metrics.none().counter("", "").with())
+                .open(sink);
+    }
+
+    @Test
+    void manyWatchersOfDifferentKeysCatchUpInFewPasses() {
+        for (int i = 0; i < 20_000; i++) {
+            put("k" + i % 10_000, "v");
+        }
+        var late = streamOfNewHub();
+        for (int i = 0; i < 10_000; i++) {
+            late.create(WatchCreate.of(key("k" + i), 2, Caller.process()));
+        }
+        loop.runAll();
+
+        assertThat(sink.messages.stream().flatMap(message -> message.events().stream()))
+                .hasSize(20_000);
+        assertThat(store.historyReads).isLessThan(15);
+    }
+
+    @Test
+    void passesStayShortIfManyWatchersShareTheirEvents() {
+        var revisions = new ArrayList<Long>();
+        for (int i = 0; i < 9_000; i++) {
+            store.put("k" + i, "v");
+            revisions.add(store.revision() + 1);
+            if (i % 3 == 2) {
+                store.publish();
+            }
+        }
+        var late = streamOfNewHub();
+        for (int i = 0; i < 4_000; i++) {
+            late.create(WatchCreate.of(i < 50 ? prefix("k") : key("quiet" + i), 2, Caller.process()));
+        }
+        loop.runAll();
+
+        var received = new HashMap<Long, List<Long>>();
+        for (var message : sink.messages) {
+            assertThat(message.events().size()).as("the events of a pass").isLessThan(1_100);
+            for (var event : message.events()) {
+                received.computeIfAbsent(message.watchId(), _ -> new ArrayList<>())
+                        .add(event.event().modRevision());
+            }
+        }
+        assertThat(received.values()).hasSize(50).containsOnly(revisions);
     }
 
     @Test
