@@ -262,7 +262,7 @@ final class Script {
         if (take('[')) {
             var items = new StringBuilder("[");
             while (hasStatement(']', start)) {
-                items.append(' ').append(gogoWord());
+                items.append(' ').append(element(gogoWord()));
             }
             return items + " ]";
         }
@@ -273,6 +273,18 @@ final class Script {
             throw error(at, "unexpected " + text.charAt(at));
         }
         return text.substring(start, at);
+    }
+
+    /** Quotes an element of a list that Gogo would change by taking it for a number, such as 007 or the ID 12d. */
+    private static String element(String word) {
+        try {
+            var number = Double.valueOf(word);
+            return word.equals(number.toString()) || word.equals(Long.toString(number.longValue()))
+                    ? word
+                    : "'" + word + "'";
+        } catch (NumberFormatException noNumber) {
+            return word;
+        }
     }
 
     /** Skips a character, an escape, or everything up to the closing quote or bracket. */

@@ -12,6 +12,8 @@ import java.util.Set;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
+import org.apache.felix.service.threadio.ThreadIO;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.cli.shell.ShellConnection;
 
 /**
@@ -21,7 +23,7 @@ import org.kvorum.cli.shell.ShellConnection;
 final class ShellSession implements ShellConnection {
     private static final int INTERRUPTED = 130;
 
-    private static final Set<String> ENDS = Set.of("exit", "quit");
+    static final Set<String> ENDS = Set.of("exit", "quit");
 
     private final CommandProcessor processor;
     private final InputStream in;
@@ -38,7 +40,13 @@ final class ShellSession implements ShellConnection {
     private volatile boolean failed;
 
     /** Opens a session. */
-    ShellSession(CommandProcessor processor, ShellUser user, String greeting, Candidates completer, ScriptLimit limit) {
+    ShellSession(
+            CommandProcessor processor,
+            @Nullable ThreadIO streams,
+            ShellUser user,
+            String greeting,
+            Candidates completer,
+            ScriptLimit limit) {
         this.limit = limit;
         this.greeting = greeting;
         this.completer = completer;
@@ -57,7 +65,7 @@ final class ShellSession implements ShellConnection {
         put("SCOPE", KvorumCommands.SCOPE + "felix:gogo:*");
         put("help", (Function) ShellHelp::run);
         put(KvorumCommands.PASSWORDS, new KvorumCommands.Passwords(user.passwords()));
-        put(StatementRunner.NAME, new StatementRunner(limit));
+        put(StatementRunner.NAME, new StatementRunner(limit, streams));
         put("source", (Function) StatementRunner::source);
         // the runner decides what goes into a pipe
         put(".FormatPipe", false);

@@ -3,6 +3,7 @@ package org.kvorum.shell;
 
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.Converter;
+import org.apache.felix.service.threadio.ThreadIO;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumBuild;
@@ -14,6 +15,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
 
 /**
  * Opens the sessions of Kvorum's own shell, at the terminal and on the socket. Other shells in the framework, such as
@@ -23,6 +25,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class ShellSessions {
     private final BundleContext context;
     private final CommandProcessor processor;
+    private final @Nullable ThreadIO streams;
     private final LocalMembers targets;
     private final Environment environment;
     private @Nullable ServiceRegistration<Converter> converter;
@@ -32,11 +35,13 @@ public final class ShellSessions {
     public ShellSessions(
             BundleContext context,
             @Reference(name = "processor") CommandProcessor processor,
+            @Reference(name = "streams", cardinality = ReferenceCardinality.OPTIONAL) @Nullable ThreadIO streams,
             @Reference(name = "targets") LocalMembers targets,
             @Reference(name = "environment") Environment environment) {
         this.environment = environment;
         this.context = context;
         this.processor = processor;
+        this.streams = streams;
         this.targets = targets;
     }
 
@@ -49,6 +54,7 @@ public final class ShellSessions {
         }
         var session = new ShellSession(
                 processor,
+                streams,
                 user,
                 greeting(),
                 new Candidates(Commands.ofShell(), targets, context),

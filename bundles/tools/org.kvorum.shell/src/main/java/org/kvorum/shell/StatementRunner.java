@@ -17,6 +17,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Function;
 import org.apache.felix.service.command.Process;
+import org.apache.felix.service.threadio.ThreadIO;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.text.TextFiles;
 
@@ -50,11 +51,13 @@ final class StatementRunner implements Function {
     }
 
     private final ScriptLimit limit;
+    private final @Nullable ThreadIO streams;
 
     /** The running commands whose results are wanted, with those that they have offered. */
     private final Map<Process, Supplier<Optional<?>>> results = new ConcurrentHashMap<>();
 
-    StatementRunner(ScriptLimit limit) {
+    StatementRunner(ScriptLimit limit, @Nullable ThreadIO streams) {
+        this.streams = streams;
         this.limit = limit;
     }
 
@@ -81,6 +84,8 @@ final class StatementRunner implements Function {
 
     @Override
     public @Nullable Object execute(CommandSession session, List<Object> arguments) throws Exception {
+        // Gogo names the thread after the statement, which may have a password. Thread dumps show that name.
+        Thread.currentThread().setName("kvorum-shell-statement");
         var names = List.of(arguments.get(0).toString().split(",", -1));
         var modes = Set.of(Mode.values()).stream()
                 .filter(mode -> names.contains(mode.name()))
@@ -122,7 +127,9 @@ final class StatementRunner implements Function {
         if (kvorums && modes.contains(Mode.VALUE)) {
             return valueOf(session, command, arguments);
         }
-        var result = command.execute(session, arguments);
+        var result = name.equals("grep") && streams != null
+                ? ExactLines.filter(streams, () -> command.execute(session, arguments))
+                : command.execute(session, arguments);
         if (!modes.contains(Mode.PRINT) || name.equals("format")) {
             return result;
         }
@@ -136,7 +143,10 @@ final class StatementRunner implements Function {
         if (!name.contains(":") && session.get("*:" + name) instanceof Function command) {
             return command;
         }
-        throw new ShellException(ShellHelp.unknown(name));
+        throw new ShellException(
+                ShellSession.ENDS.contains(name)
+                        ? name + " ends the session only on a line of its own; to fail a script, use throw MESSAGE"
+                        : ShellHelp.unknown(name));
     }
 
     private @Nullable Object valueOf(CommandSession session, Function command, List<Object> arguments)

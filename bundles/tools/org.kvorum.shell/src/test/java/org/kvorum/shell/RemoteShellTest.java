@@ -84,7 +84,11 @@ final class RemoteShellTest {
         server = new RemoteShell(
                 listener,
                 new ShellSessions(
-                        context, processor, new LocalMembers(new MemberDefinitions(context)), idle(Environment.class)),
+                        context,
+                        processor,
+                        STREAMS,
+                        new LocalMembers(new MemberDefinitions(context)),
+                        idle(Environment.class)),
                 idle(Environment.class));
         server.start();
     }

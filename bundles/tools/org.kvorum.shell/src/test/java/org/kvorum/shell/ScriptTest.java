@@ -6,18 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.shell.Posix;
 import org.apache.felix.gogo.shell.Procedural;
 import org.apache.felix.service.command.Function;
+import org.apache.felix.service.command.Process;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +65,7 @@ final class ScriptTest {
         var context = RemoteShellTest.idle(BundleContext.class);
         session = new ShellSession(
                 processor,
+                RemoteShellTest.STREAMS,
                 new ShellConnection.ShellUser(
                         new StandardStreams(InputStream.nullInputStream(), output, output), _ -> Optional.empty()),
                 "",
@@ -76,6 +81,10 @@ final class ScriptTest {
             System.out.println("table");
             StatementRunner.offer(
                     gogo, () -> Optional.of(Item.ofRows(List.of(Map.of("id", 255L, "is_leader", false)))));
+            return null;
+        });
+        session.put("kvorum:big", (Function) (gogo, _) -> {
+            StatementRunner.offer(gogo, () -> Optional.of("x".repeat(1 << 20)));
             return null;
         });
         session.put("lb", (Function) (_, _) -> "bundles");
@@ -108,6 +117,9 @@ final class ScriptTest {
             each (rows) { if { $it isLeader } { echo no } { echo ($it ID) } } => ff
             each [a] { rows }                                       => table
             rows = (rows) ; $rows size                              => 1
+            each [007 1.10 12d 1e3 0x1p3] { echo $it }              => 007~1.10~12d~1e3~0x1p3
+            each [2 1.5] { echo (($it class) simpleName) }          => Long~Double
+            i = 0 ; while { %(i < 1000) } { i = %(i + 1) } ; echo $i => 1000
             [a b] | grep b                                          => b
             try { fail } { echo ($exception message) }              => failed
             fail || echo caught                                     => failed~caught
@@ -132,7 +144,8 @@ final class ScriptTest {
             lb >                          => 1  => a file name must follow
             grep x /no/file               => 1  => grep: /no/file
             f = { f } ; f                 => 1  => the script is nested more than
-            while { true } { try { lb } } => 1  => the script is stopped
+            while { true } { x = (big) }  => 1  => the script is stopped
+            each [a] { exit 1 }           => 1  => exit ends the session only on a line of its own
             """)
     void scriptsFail(String script, int code, String message) {
         assertThat(run(script, code)).startsWith("Error: " + message);
@@ -144,6 +157,50 @@ final class ScriptTest {
         assertThat(run("echo a ; each [a] {\necho b", ShellConnection.INCOMPLETE))
                 .isEmpty();
         assertThat(run("cat <<END", ShellConnection.INCOMPLETE)).isEmpty();
+    }
+
+    @Test
+    void aFinishedStatementIsNotKept() {
+        var first = new AtomicReference<WeakReference<Process>>();
+        session.put("remember", (Function) (_, _) -> {
+            first.set(new WeakReference<>(Process.Utils.current()));
+            return null;
+        });
+        session.put("kept", (Function) (_, _) -> {
+            System.gc();
+            return !first.get().refersTo(null);
+        });
+
+        assertThat(run("each [a] { remember ; each [1 2 3 4 5] { if { kept } { } { throw freed } } }", 1))
+                .isEqualTo("Error: freed\n");
+    }
+
+    /** Thread dumps and profiles show these names. */
+    @Test
+    void noThreadIsNamedAfterAPassword() {
+        session.put("kvorum:user", (Function) (_, _) -> {
+            Thread.getAllStackTraces().keySet().forEach(thread -> System.out.println(thread.getName()));
+            return null;
+        });
+
+        assertThat(run("user add a:s3cret ; each [a] { user add a:s3cret }", 0))
+                .isNotEmpty()
+                .doesNotContain("s3cret");
+    }
+
+    @Test
+    void grepChangesNoByteOfALine() throws Exception {
+        long seed = Long.getLong("kvorum.seed", 1);
+        var noise = new byte[20_000];
+        new Random(seed).nextBytes(noise);
+        var from = Files.write(directory.resolve("from"), noise);
+        Files.writeString(from, "\r\né\r\n\uDBFF\uDF0D\uDBFF\uDFFF\n", StandardOpenOption.APPEND);
+        var to = directory.resolve("to");
+
+        run("cat '%s' | grep '' > '%s'".formatted(from, to.toString().replace('\\', '/')), 0);
+
+        assertThat(Files.mismatch(from, to)).as("seed %d", seed).isEqualTo(-1);
+        assertThat(run("echo é | grep -n ^é$", 0)).isEqualTo("1:é\n");
     }
 
     @Test
