@@ -15,6 +15,7 @@ import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +31,14 @@ import org.slf4j.LoggerFactory;
  * @param alternative makes handlers with BoringSSL where a {@link ProviderChoice} allows it; {@code null} if the first
  *     context serves all
  * @param verifier verifies the other side; {@code null} if nothing does
+ * @param clientChain the certificates that a client presents; empty on a server
  * @param expiries the certificate of this side with its intermediate CAs, and on a server the trusted CAs
  */
 record ReloadableContext(
         SslContext context,
         @Nullable SslContext alternative,
         @Nullable PeerVerifier verifier,
+        List<X509Certificate> clientChain,
         List<Expiry> expiries) {
     private static final long SESSION_SECONDS = 3600;
 
@@ -64,6 +67,7 @@ record ReloadableContext(
                         .build(),
                 boringSsl && verifies ? builder.sslProvider(SslProvider.OPENSSL).build() : null,
                 verifier,
+                List.of(),
                 List.copyOf(expiries));
     }
 
@@ -81,12 +85,12 @@ record ReloadableContext(
             builder.trustManager(verifier);
         }
         boolean boringSsl = provider != TlsProvider.JDK;
-        List<Expiry> expiries = List.of();
+        List<X509Certificate> chain = List.of();
         if (!options.files().isAnonymous()) {
             var identity = CertificateAndKey.of(options.files(), contents);
             builder.keyManager(new SingleKeyManager(identity));
             boringSsl &= identity.suitsBoringSsl();
-            expiries = Expiry.ofChain(options.files().certificate(), identity.chain());
+            chain = identity.chain();
         }
         // A server of Go rejects a list in which it knows nothing.
         var offered = boringSsl && options.applicationProtocols().isEmpty()
@@ -97,7 +101,8 @@ record ReloadableContext(
                 builder.build(),
                 boringSsl && hasBoringSsl(options.protocols()) ? withoutResumption(builder) : null,
                 verifier,
-                expiries);
+                chain,
+                Expiry.ofChain(options.files().certificate(), chain));
     }
 
     /** These are no error, because a member must start with the files with which etcd starts. */

@@ -22,11 +22,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The open connections whose other side was verified. After the CAs or the revocation lists have changed, it closes
- * those that no longer verify. Thread-safe.
+ * those that no longer verify. It sends them a {@link ConnectionOutdated} first, and also those of a client whose own
+ * certificate has changed. Thread-safe.
  */
 final class VerifiedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(VerifiedConnections.class);
     private static final long POLL_SECONDS = 1;
+    private static final long DRAIN_SECONDS = 5;
 
     private final String purpose;
     private final Supplier<ReloadableContext> files;
@@ -36,11 +38,11 @@ final class VerifiedConnections {
     private final AtomicBoolean polling = new AtomicBoolean();
 
     /** What the previous poll has found. */
-    private volatile @Nullable PeerVerifier previous;
+    private volatile @Nullable ReloadableContext previous;
 
-    /** The certificates of the other side, the time of its handshake, and what has accepted it last. */
+    /** The certificates of the other side, the time of its handshake, and the files of its last check. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Verified(X509Certificate[] chain, Instant since, PeerVerifier by) {}
+    private record Verified(X509Certificate[] chain, Instant since, ReloadableContext files) {}
 
     /**
      * Creates the set.
@@ -68,7 +70,7 @@ final class VerifiedConnections {
                 open.put(
                         channel,
                         new Verified(
-                                Arrays.copyOf(sent, sent.length, X509Certificate[].class), clock.instant(), verifier));
+                                Arrays.copyOf(sent, sent.length, X509Certificate[].class), clock.instant(), loaded));
                 channel.closeFuture().addListener(_ -> open.remove(channel));
                 pollLater();
             }
@@ -87,31 +89,51 @@ final class VerifiedConnections {
     @SuppressWarnings("ReferenceEquality")
     private void poll() {
         try {
-            var verifier = Objects.requireNonNull(files.get().verifier());
-            if (verifier == previous) {
-                open.forEach((channel, verified) -> {
-                    if (verified.by() != verifier) {
-                        verifyAgain(channel, verified, verifier);
-                    }
-                });
-            }
-            previous = verifier;
+            var loaded = files.get();
+            boolean settled = loaded == previous;
+            open.forEach((channel, verified) -> {
+                if (verified.files() == loaded) {
+                    return;
+                }
+                if (!verified.files().clientChain().equals(loaded.clientChain())) {
+                    // The server closes it as soon as it stops trusting the old certificate.
+                    channel.pipeline().fireUserEventTriggered(new ConnectionOutdated());
+                }
+                if (settled) {
+                    verifyAgain(channel, verified, loaded);
+                }
+            });
+            previous = loaded;
         } finally {
             polling.set(false);
             pollLater();
         }
     }
 
-    private void verifyAgain(Channel channel, Verified verified, PeerVerifier verifier) {
+    private void verifyAgain(Channel channel, Verified verified, ReloadableContext loaded) {
         try {
-            verifier.verifyAgain(verified.chain(), purpose, verified.since());
-            open.replace(channel, new Verified(verified.chain(), verified.since(), verifier));
+            Objects.requireNonNull(loaded.verifier()).verifyAgain(verified.chain(), purpose, verified.since());
+            open.replace(channel, new Verified(verified.chain(), verified.since(), loaded));
         } catch (CertificateException e) {
             open.remove(channel);
+            channel.eventLoop().execute(() -> {
+                var outdated = new ConnectionOutdated();
+                channel.pipeline().fireUserEventTriggered(outdated);
+                var _ = channel.eventLoop()
+                        .schedule(
+                                () -> close(channel, verified, e),
+                                outdated.isDraining() ? DRAIN_SECONDS : 0,
+                                TimeUnit.SECONDS);
+            });
+        }
+    }
+
+    private static void close(Channel channel, Verified verified, CertificateException reason) {
+        if (channel.isOpen()) {
             LOG.atWarn()
                     .addKeyValue("remote-addr", HandshakeErrors.address(channel.remoteAddress()))
                     .addKeyValue("subject", CertificateNames.commonName(verified.chain()[0]))
-                    .addKeyValue("error", e.getMessage())
+                    .addKeyValue("error", reason.getMessage())
                     .log("closing a connection whose certificate is no longer trusted");
             var _ = channel.close();
         }

@@ -99,13 +99,18 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     }
 
     static Node secured(long id, Path directory, Map<String, String> settings, Metrics metrics) throws IOException {
+        return secured(id, directory, settings, metrics, TIMEOUT);
+    }
+
+    static Node secured(long id, Path directory, Map<String, String> settings, Metrics metrics, Duration timeout)
+            throws IOException {
         var all = new HashMap<>(Map.of(
                 "name", "m",
                 "data-dir", directory.resolve(Long.toHexString(id)).toString(),
                 "listen-peer-urls", "https://127.0.0.1:0"));
         all.putAll(settings);
         var factory = new NettyTransportFactory(metrics).securedBy(new MemberSettings(all));
-        return new Node(id, directory, TIMEOUT, List.of(), factory, "https://127.0.0.1:0");
+        return new Node(id, directory, timeout, List.of(), factory, "https://127.0.0.1:0");
     }
 
     static Node patient(long id, Path directory) throws IOException {

@@ -10,16 +10,20 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.itests.support.FaultProxy;
@@ -60,6 +64,91 @@ final class TlsTest {
             b.reach(a);
             await("streams", () -> a.isActive(b) && b.isActive(a));
         }
+    }
+
+    @Test
+    void noMessageIsLostWhileTheAuthorityIsReplaced() throws Exception {
+        var next = TestCertificates.authority(directory, "next");
+        var trusted = authority.join("trusted.pem", authority.file(), next.file());
+        var toA = new ConcurrentLinkedQueue<Socket>();
+        var toB = new ConcurrentLinkedQueue<Socket>();
+        try (var a = patient(0xa, "a", trusted);
+                var b = patient(0xb, "b", trusted);
+                var beforeA = proxy(a, toA);
+                var beforeB = proxy(b, toB)) {
+            a.transport.addPeer(b.id, List.of(beforeB.url().replace("http:", "https:")));
+            b.transport.addPeer(a.id, List.of(beforeA.url().replace("http:", "https:")));
+            // two streams, and a connection for requests
+            await("connections", () -> toA.size() >= 3 && toB.size() >= 3 && a.isActive(b) && b.isActive(a));
+            exchange(a, b);
+            var since = List.of(a.transport.activeSinceNanos(b.id), b.transport.activeSinceNanos(a.id));
+
+            var old = List.copyOf(toB);
+            next.issue("a", "127.0.0.1");
+            exchangeUntilClosed(a, b, old);
+            old = List.copyOf(toA);
+            var withOldCertificateOfB = List.copyOf(toB);
+            next.issue("b", "127.0.0.1");
+            exchangeUntilClosed(a, b, old);
+            Files.move(authority.join("new.pem", next.file()), trusted, StandardCopyOption.ATOMIC_MOVE);
+            exchangeUntilClosed(a, b, withOldCertificateOfB);
+
+            assertThat(List.of(a, b))
+                    .allSatisfy(node -> assertThat(node.failures).isEmpty());
+            assertThat(List.of(a.transport.activeSinceNanos(b.id), b.transport.activeSinceNanos(a.id)))
+                    .isEqualTo(since);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aPeerThatIsNoLongerTrustedIsCutOff() throws Exception {
+        var trusted = authority.join("trusted.pem", authority.file());
+        var toB = new ConcurrentLinkedQueue<Socket>();
+        try (var a = patient(0xa, "a", trusted);
+                var b = patient(0xb, "b", authority.file());
+                var beforeB = proxy(b, toB)) {
+            a.transport.addPeer(b.id, List.of(beforeB.url().replace("http:", "https:")));
+            b.transport.addPeer(a.id, List.of(a.url()));
+            await("connections", () -> toB.size() >= 3 && a.isActive(b) && b.isActive(a));
+            var old = List.copyOf(toB);
+
+            var next = TestCertificates.authority(directory, "next");
+            Files.move(authority.join("new.pem", next.file()), trusted, StandardCopyOption.ATOMIC_MOVE);
+
+            await("the end", () -> old.stream().allMatch(Socket::isClosed) && !a.isActive(b));
+        }
+    }
+
+    private Node patient(long id, String name, Path trusted) throws IOException {
+        var settings = files(authority.issue(name, "127.0.0.1"));
+        settings.put("peer-trusted-ca-file", trusted.toString());
+        return Node.secured(id, directory, settings, Metrics.none(), Duration.ofMinutes(2));
+    }
+
+    private static FaultProxy proxy(Node to, Queue<Socket> accepted) throws IOException {
+        return new FaultProxy(FaultProxy.loopback(0), 0, connection -> {
+            connection.connect(FaultProxy.loopback(to.port()));
+            accepted.add(connection.client);
+            connection.forward((piece, length) -> {});
+        });
+    }
+
+    private static void exchangeUntilClosed(Node a, Node b, List<Socket> connections) {
+        await("new connections", () -> {
+            exchange(a, b);
+            return connections.stream().allMatch(Socket::isClosed);
+        });
+    }
+
+    /** Sends messages in both directions, and waits for all of them. */
+    private static void exchange(Node a, Node b) {
+        int expected = a.received.get() + b.received.get() + 40;
+        for (int i = 0; i < 20; i++) {
+            a.heartbeat(b, i);
+            b.heartbeat(a, i);
+        }
+        await("all messages", () -> a.received.get() + b.received.get() == expected);
     }
 
     @Test

@@ -31,6 +31,7 @@ import org.kvorum.concurrent.Futures;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.MemberUrl;
+import org.kvorum.tls.ConnectionOutdated;
 
 /** Sends requests with short responses, and reuses their connections. Loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
@@ -46,6 +47,7 @@ public final class HttpRequests {
     private final Duration dialTimeout;
     private final Map<Pool, Deque<Channel>> idle = new HashMap<>();
     private final Set<Channel> open = new HashSet<>();
+    private final Set<Channel> outdated = new HashSet<>();
     private boolean closed;
 
     private record Pool(MemberUrl url, boolean small) {}
@@ -108,7 +110,7 @@ public final class HttpRequests {
     /** Keeps a connection for the next request. One that is still in its handshake is taken last. */
     private void keep(Pool pool, Channel channel, boolean used) {
         var kept = idle.computeIfAbsent(pool, _ -> new ArrayDeque<>());
-        if (closed || IDLE_MAX <= kept.size()) {
+        if (closed || outdated.contains(channel) || IDLE_MAX <= kept.size()) {
             channel.close();
         } else if (used) {
             kept.addLast(channel);
@@ -117,7 +119,17 @@ public final class HttpRequests {
         }
     }
 
+    /** Closes a connection with outdated certificates as soon as it is idle. */
+    private void retire(Channel channel) {
+        if (open.contains(channel)
+                && outdated.add(channel)
+                && idle.values().stream().anyMatch(kept -> kept.remove(channel))) {
+            channel.close();
+        }
+    }
+
     private void lost(Pool pool, Channel channel) {
+        outdated.remove(channel);
         var kept = idle.get(pool);
         if (kept != null) {
             kept.remove(channel);
@@ -127,7 +139,7 @@ public final class HttpRequests {
         }
     }
 
-    private static final class ClientPipeline extends ChannelInitializer<Channel> {
+    private final class ClientPipeline extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
             channel.pipeline()
@@ -137,13 +149,16 @@ public final class HttpRequests {
     }
 
     /** The last handler of a connection, also while it is idle. */
-    private static final class Failures extends ChannelInboundHandlerAdapter {
+    private final class Failures extends ChannelInboundHandlerAdapter {
         final CompletableFuture<Void> handshake = new CompletableFuture<>();
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent done) {
                 Futures.complete(handshake, null, done.cause());
+            } else if (event instanceof ConnectionOutdated connection) {
+                connection.drain();
+                retire(context.channel());
             }
         }
 

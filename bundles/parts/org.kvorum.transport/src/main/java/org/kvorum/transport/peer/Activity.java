@@ -55,6 +55,10 @@ public final class Activity {
         failed(what);
     }
 
+    void readerReplaced() {
+        readers--;
+    }
+
     void writerOpened() {
         writers++;
         succeeded();

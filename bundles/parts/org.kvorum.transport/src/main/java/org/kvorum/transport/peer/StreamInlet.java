@@ -20,6 +20,8 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.wire.WireFormatException;
@@ -29,6 +31,7 @@ import org.kvorum.sockets.ConnectionFailures;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.MemberUrl;
+import org.kvorum.tls.ConnectionOutdated;
 import org.kvorum.transport.codec.StreamDecoder;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerErrors;
@@ -56,6 +59,9 @@ final class StreamInlet {
     private final TransportContext local;
     private final PeerUrls urls;
     private final Activity activity;
+
+    /** Connections with outdated certificates. Each is read until the peer moves the stream to a newer one. */
+    private final Set<Channel> outdated = new HashSet<>();
 
     private @Nullable Channel channel;
     private int retries;
@@ -142,6 +148,20 @@ final class StreamInlet {
         }
         if (channel != null) {
             channel.close();
+        }
+        Set.copyOf(outdated).forEach(Channel::close);
+    }
+
+    /** Connects again without closing the stream, so that no message is lost. */
+    @SuppressWarnings("ReferenceEquality")
+    private void renew(Channel old) {
+        if (channel == old && up) {
+            outdated.add(old);
+            channel = null;
+            up = false;
+            dial();
+        } else if (channel == old) {
+            old.close();
         }
     }
 
@@ -313,8 +333,20 @@ final class StreamInlet {
         }
 
         @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ConnectionOutdated connection) {
+                connection.drain();
+                renew(context.channel());
+            }
+        }
+
+        @Override
         public void channelInactive(ChannelHandlerContext context) {
-            if (decoder != null) {
+            if (outdated.remove(context.channel())) {
+                // The end may arrive before the new stream does. If that fails, it reports the peer.
+                wasUp = !up;
+                activity.readerReplaced();
+            } else if (decoder != null) {
                 logged(LOG.atWarn().addKeyValue("error", error), "lost TCP streaming connection with remote peer");
                 activity.readerLost(failure("read", error));
             } else if (status == 0) {

@@ -70,6 +70,7 @@ public final class StreamOutlet {
         attachment = attached;
         if (before != null) {
             logged(LOG.atWarn(), "closed TCP streaming connection with remote peer");
+            before.flush();
             before.close();
         }
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {

@@ -166,23 +166,12 @@ final class CertificatesTest {
                 load.goOn();
                 load.login = Login.of(authorities, next.issue("client"));
                 load.goOn();
-            }
-            // The connections between the members still have the old certificates, and would be closed.
-            for (var member : cluster.members()) {
-                member.process().terminate();
-                member.start();
-            }
-            var later = new Load(cluster, load.login);
-            try (later) {
+
                 Files.copy(next.file(), authorities, StandardCopyOption.REPLACE_EXISTING);
-                later.goOn();
+                load.goOn();
             }
 
             assertThat(load.failures).isEmpty();
-            assertThat(later.failures).isEmpty();
-            assertThat(cluster.members())
-                    .flatMap(member -> member.process().log())
-                    .noneMatch(line -> line.contains("no longer trusted"));
             assertThatThrownBy(() -> oldClient.put(cluster.member(0))).isNotNull();
             // A member that starts again connects to the others with new handshakes.
             var last = cluster.member(2);
