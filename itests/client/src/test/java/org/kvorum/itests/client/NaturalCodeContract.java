@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.itests.client.ClientContract.await;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
+import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Put;
@@ -31,6 +34,7 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.recipe.Candidacy;
 import org.kvorum.client.recipe.CompareAndSet;
@@ -54,6 +58,31 @@ abstract class NaturalCodeContract extends ServerPerTest {
         assertThat(again.entries(0).getFirst().text()
                         + again.entries(1).getFirst().text())
                 .isEqualTo("12");
+    }
+
+    @Test
+    void updatesThroughADecoratorShareTheirThreads() {
+        var decorator = (KvClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {KvClient.class},
+                (proxy, method, arguments) -> method.invoke(kv, arguments));
+        var threads = new HashSet<Thread>();
+        int updates = 100;
+
+        for (int i = 0; i < updates; i++) {
+            var attached = new CompletableFuture<Void>();
+            var thread = new CompletableFuture<Thread>();
+            var _ = CompareAndSet.update(decorator, Bytes.utf8("key"), old -> {
+                        attached.join();
+                        return Bytes.EMPTY;
+                    })
+                    .whenComplete((_, failure) -> thread.complete(Thread.currentThread()));
+            attached.complete(null);
+            threads.add(thread.join());
+        }
+
+        assertThat(kv.get("key").join().map(KvEntry::version)).contains((long) updates);
+        assertThat(threads).hasSizeLessThan(updates);
     }
 
     @Test

@@ -22,6 +22,9 @@ import org.kvorum.concurrent.Futures;
 
 /** Updates a value with optimistic concurrency control (compare-and-swap), so that no concurrent update is lost. */
 public final class CompareAndSet {
+    /** For a decorator of the application, which hides its client. Its threads end when they are idle. */
+    private static final ClientRuntime SHARED = new ClientRuntime(Scheduler.system());
+
     private CompareAndSet() {}
 
     /** Changes a value that is UTF-8 text; see {@link #update(KvClient, Bytes, Function)}. */
@@ -48,9 +51,7 @@ public final class CompareAndSet {
      *     is indeterminate}, the change was made once or not at all
      */
     public static CompletableFuture<Bytes> update(KvClient keys, Bytes key, Function<Optional<Bytes>, Bytes> change) {
-        // A decorator of the application hides its client. The threads of a scheduler end when they are idle.
-        var runtime =
-                keys instanceof ClientRuntime.Source source ? source.runtime() : new ClientRuntime(Scheduler.system());
+        var runtime = keys instanceof ClientRuntime.Source source ? source.runtime() : SHARED;
         var update = new Update(keys, key, change, runtime.scheduler().jobs(), new CompletableFuture<>());
         runtime.updates().run(List.of(keys, key), () -> {
             update.attempt(new Contention(runtime));
