@@ -159,9 +159,9 @@ final class Contenders {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Returns whether the key is still there, and retries until a member responds. */
-    CompletableFuture<Boolean> isThere(Contender contender) {
-        return runtime.retry(() -> queue.find(contender)).thenApply(Optional::isPresent);
+    /** As {@link LockQueue#find}, but retries until a member responds. */
+    CompletableFuture<Optional<Long>> find(Contender contender) {
+        return runtime.retry(() -> queue.find(contender));
     }
 
     /** Deletes the key, in one attempt. */

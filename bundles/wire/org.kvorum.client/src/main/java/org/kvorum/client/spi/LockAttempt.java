@@ -77,15 +77,15 @@ final class LockAttempt {
 
     private void entered(Contender own, LeaseKeeper lease) {
         if (own.first()) {
-            hold(own, lease);
+            hold(own, lease, own.revision());
             return;
         }
         queued.complete(null);
         if (!result.isDone()) {
             // The key may have been deleted while it waited.
-            then(contenders.awaitTurn(own, rule, result).thenCompose(come -> contenders.isThere(own)), there -> {
-                if (there) {
-                    hold(own, lease);
+            then(contenders.awaitTurn(own, rule, result).thenCompose(come -> contenders.find(own)), found -> {
+                if (found.isPresent()) {
+                    hold(own, lease, found.get());
                 } else {
                     fail(new KvorumException(ErrorCode.LEASE_NOT_FOUND));
                 }
@@ -102,10 +102,10 @@ final class LockAttempt {
         });
     }
 
-    private void hold(Contender own, LeaseKeeper lease) {
+    private void hold(Contender own, LeaseKeeper lease, long seenAt) {
         var lock = new OwnedLock(contenders, own, lease, ownsLease, namespace.length());
         if (result.complete(lock)) {
-            lock.guard();
+            lock.guard(seenAt);
         }
     }
 

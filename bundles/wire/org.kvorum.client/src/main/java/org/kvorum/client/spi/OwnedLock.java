@@ -41,11 +41,11 @@ final class OwnedLock implements HeldLock, WatchListener {
         this.namespaceBytes = namespaceBytes;
     }
 
-    /** Starts to watch for the loss of the lock. */
-    void guard() {
+    /** Starts to watch for the loss of the lock, after a revision at which its key existed. */
+    void guard(long seenAt) {
         var unsubscribe = lease.whenOver(this::lose);
         var watching = contenders.watch(
-                WatchRequest.of(KeyRange.single(contender.key())).deletesOnly().from(contender.revision() + 1), this);
+                WatchRequest.of(KeyRange.single(contender.key())).deletesOnly().from(seenAt + 1), this);
         var _ = over.thenRun(() -> {
             watching.close();
             unsubscribe.run();
@@ -102,8 +102,8 @@ final class OwnedLock implements HeldLock, WatchListener {
 
     @Override
     public void compacted(long fromRevision, long nextRevision) {
-        var _ = contenders.isThere(contender).whenComplete((there, failure) -> {
-            if (failure != null || !there) {
+        var _ = contenders.find(contender).whenComplete((found, failure) -> {
+            if (failure != null || found.isEmpty()) {
                 lose();
             }
         });
