@@ -62,7 +62,10 @@ final class LightFramework {
         /** The framework properties with which the system bundle stands in for the passive bundles. */
         private final Map<String, String> exports = new HashMap<>();
 
-        /** Equinox has other versions of some classes of Felix, so it is not on the class path. */
+        /**
+         * Equinox has other versions of some classes of Felix, so it is not on the class path. The loader stays open:
+         * the JVM keeps Equinox's URL handler factory, which loads classes when a later test uses a new protocol.
+         */
         private final URLClassLoader equinox;
 
         Libraries() throws IOException {
@@ -97,13 +100,6 @@ final class LightFramework {
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
             return CORE.matcher(name).matches() ? Class.forName(name) : super.findClass(name);
-        }
-
-        @Override
-        public void close() throws IOException {
-            try (equinox) {
-                super.close();
-            }
         }
     }
 
