@@ -90,6 +90,19 @@ class SmallExamplesTest {
                 .endsWith("\nhello\n");
     }
 
+    @Test
+    void theJobQueueCompilesWithItsOwnPom() throws IOException, InterruptedException {
+        var checkout = Checkout.named("recipes");
+        Directories.copy(
+                Checkout.setting("root").resolve("examples/recipes"),
+                checkout.directory().resolve("recipes"));
+
+        checkout.run("./mvnw -f recipes compile");
+
+        assertThat(checkout.directory().resolve("recipes/target/classes/example/recipes/Worker.class"))
+                .isNotEmptyFile();
+    }
+
     private static Checkout firstPlugin() throws IOException, InterruptedException {
         var checkout = checkout("first-plugin", "first-plugin.md");
         checkout.script("kvorum", "exec '" + Checkout.setting("distribution").resolve("bin/kvorum") + "' \"$@\"");
