@@ -171,6 +171,7 @@ final class LocalWatchTest {
             await(go);
             told.add(revision);
         })) {
+            watching.created().get();
             var puts = new ArrayList<CompletableFuture<?>>();
             for (int i = 0; i < 3_000; i++) {
                 puts.add(kv.put(Bytes.utf8("big/" + i % 10), value));
