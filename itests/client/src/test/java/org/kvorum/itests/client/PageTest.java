@@ -2,13 +2,18 @@
 package org.kvorum.itests.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -16,11 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Codec;
+import org.kvorum.api.client.ConnectionState;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLock;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvEntry;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Put;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.WatchRequest;
@@ -34,11 +43,14 @@ import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
 import org.kvorum.client.recipe.Stm;
+import org.kvorum.itests.support.Await;
 
 /** The code that docs/extend/client.md shows. */
 @SuppressWarnings("try") // a registration is held and not asked anything
 @Tag("full")
 final class PageTest {
+    private final Queue<String> measured = new ConcurrentLinkedQueue<>();
+    private final Queue<KeyEvent> applied = new ConcurrentLinkedQueue<>();
     private Server server;
 
     @BeforeEach
@@ -116,7 +128,6 @@ final class PageTest {
                 }
             });
             var conf = PrefixCache.open(client, "conf/").join();
-            CompareAndSet.update(kv, "log", old -> old.orElse("") + "one more;").join();
 
             List<ClusterAdmin.Member> members = client.cluster().members().join();
             long bytes = client.maintenance()
@@ -140,10 +151,11 @@ final class PageTest {
 
     @Test
     void usesTheRecipes() throws Exception {
-        var measured = new LinkedBlockingQueue<String>();
-        var builder = KvorumClient.builder().endpoints(server.url()).interceptor(call -> {
-            call.setHeader("traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
-            call.onEnd(status -> measured.add(call.method() + " " + status));
+        var endpoints = server.url();
+        var builder = KvorumClient.builder().endpoints(endpoints).interceptor(call -> {
+            call.setHeader("traceparent", currentTraceparent());
+            long start = System.nanoTime();
+            call.onEnd(status -> record(call.method(), status, System.nanoTime() - start));
         });
         try (var client = builder.connect()) {
             var kv = client.keyValue();
@@ -162,19 +174,26 @@ final class PageTest {
                         .join();
             }
 
-            try (var stream = client.sync().watch(WatchRequest.key("heartbeat"));
-                    var candidacy = new Election(client, "primary").whileLeader("node1", ttl, leadership -> {
-                        while (true) {
-                            client.sync().txn(Txn.when(leadership.condition()).then(Put.of("heartbeat", "node1")));
-                            Thread.sleep(1000);
-                        }
-                    })) {
+            try (var stream = client.sync().watch(WatchRequest.key("heartbeat"))) {
+                var candidacy = new Election(client, "primary").whileLeader("node1", ttl, leadership -> {
+                    while (true) {
+                        client.sync().txn(Txn.when(leadership.condition()).then(Put.of("heartbeat", "node1")));
+                        Thread.sleep(1000);
+                    }
+                });
                 assertThat(stream.iterator().next().events()).hasSize(1);
+                candidacy.release().join();
             }
+
+            var ready = new AtomicBoolean();
+            client.onConnectionState(state -> ready.set(state == ConnectionState.CONNECTED));
+            Await.await("the connection", ready::get);
 
             var conf = PrefixCache.open(client, "conf/").join();
             conf.awaitRevision(kv.put("conf/limit", "30").join().revision()).join();
             String limit = conf.get("conf/limit").orElseThrow().text();
+
+            CompareAndSet.update(kv, "log", old -> old.orElse("") + "one more;").join();
 
             Stm.run(client, txn -> {
                 txn.put("alice", txn.get("alice", number).orElse(0L) - 10, number);
@@ -185,6 +204,43 @@ final class PageTest {
                     .isEqualTo(List.of(12L, "30", 10L));
             assertThat(measured).contains("etcdserverpb.KV/Put OK");
         }
+    }
+
+    private static String currentTraceparent() {
+        return "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    }
+
+    private void record(String method, StatusCode status, long nanos) {
+        assertThat(nanos).isNotNegative();
+        measured.add(method + " " + status);
+    }
+
+    @Test
+    void watchesInALoop() {
+        try (var client = KvorumClient.connect(server.url())) {
+            var loop = new FutureTask<Void>(() -> {
+                try (var watch = client.sync().watch(WatchRequest.prefix("conf/"))) {
+                    for (var changes : watch) {
+                        apply(changes.revision(), changes.events());
+                    }
+                }
+                return null;
+            });
+            var thread = Thread.ofVirtual().start(loop);
+
+            Await.await("a change", () -> {
+                client.keyValue().put("conf/limit", "10").join();
+                return !applied.isEmpty();
+            });
+            thread.interrupt();
+
+            assertThatThrownBy(loop::get).hasCauseInstanceOf(KvorumException.class);
+        }
+    }
+
+    private void apply(long revision, List<KeyEvent> events) {
+        assertThat(events).allMatch(event -> event.entry().modRevision() == revision);
+        applied.addAll(events);
     }
 
     private static final class Worker {
