@@ -33,8 +33,7 @@ final class EndpointJson {
     static String encode(EndpointDescription endpoint) {
         var json = Json.createObjectBuilder();
         endpoint.getProperties().forEach((name, value) -> {
-            // Other percent signs stay, so that earlier releases read the same name.
-            var key = name.replaceAll("%(?=3[Aa]|25)", "%25").replace(":", "%3A") + ":";
+            var key = name.replace("%", "%25").replace(":", "%3A") + ":";
             if (value instanceof Collection<?> values) {
                 var type = SCALARS.stream()
                         .filter(scalar -> !values.isEmpty() && allAre(scalar, values))
