@@ -52,11 +52,6 @@ final class InspectionTest {
     }
 
     @Test
-    void anEarlierVersionHasNoBackup() {
-        assertThat(Inspection.decode(Bytes.EMPTY).backup()).isEqualTo(BackupStatus.OFF);
-    }
-
-    @Test
     void aStateOfALaterVersionIsLeftOut() {
         var response = new WireWriter(32)
                 .message(

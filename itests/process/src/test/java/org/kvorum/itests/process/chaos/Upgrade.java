@@ -57,8 +57,6 @@ final class Upgrade {
             }
             progress.accept("starting the " + older.name() + " version in " + directory);
             var ids = KvorumCluster.started(cluster).ids();
-            // The shell starts the platform bundles. 0.1.0-rc.1 would take them from the replaced files.
-            useShell(cluster.members().get(0), older);
             var pace = new LoadClient.Pace(Duration.ofMillis(25), true);
             var rounds = new Rounds(cluster, directory, random, pace, progress);
             var churn = new Churn(rounds.endpoints(), random, GENERATIONS);
