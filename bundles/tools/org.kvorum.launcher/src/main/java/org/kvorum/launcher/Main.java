@@ -239,7 +239,7 @@ public final class Main {
                     "heap-mib",
                     heapBytesMax >> 20,
                     "hint",
-                    "docs/operate/memory.md lists JVM options for less than 256 MiB");
+                    "docs/operate/sizing.md lists JVM options for less than 256 MiB");
             log(new Notice(Notice.Level.WARN, "the kernel's OOM killer may terminate this process", fields));
         }
     }

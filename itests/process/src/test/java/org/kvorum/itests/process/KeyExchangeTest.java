@@ -23,7 +23,7 @@ import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.MemberProcess;
 import org.kvorum.tls.TestCertificates;
 
-/** Checks the table of key exchanges in docs/operate/security.md, by the first messages of TLS 1.3 handshakes. */
+/** Checks the table of key exchanges in docs/reference/tls.md, by the first messages of TLS 1.3 handshakes. */
 @Timeout(300)
 @Tag("full")
 final class KeyExchangeTest {

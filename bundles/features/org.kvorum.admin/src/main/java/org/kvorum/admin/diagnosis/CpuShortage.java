@@ -55,7 +55,7 @@ record CpuShortage(Cause cause, double share) {
             case THROTTLING ->
                 "Raise or remove its CPU limit: resources.limits.cpu, --cpus of the container, or CPUQuota of the unit.";
             case STARVATION -> "Move other workloads off its host, add CPUs, or raise its CPU request or CPUWeight.";
-            case GC -> "Give it more memory, or reduce large requests; see docs/operate/memory.md.";
+            case GC -> "Give it more memory, or reduce large requests; see docs/operate/sizing.md.";
             case SUSPENSION ->
                 "Check its host for swapping, CPU steal time, and snapshots or migrations of the virtual machine.";
         };

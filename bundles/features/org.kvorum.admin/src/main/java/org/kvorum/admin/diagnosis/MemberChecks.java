@@ -182,7 +182,7 @@ final class MemberChecks {
                         Topic.REPAIR,
                         "It cannot repair itself",
                         keepRunning(roster, member)
-                                + "Check the volumes of all members. Fix the cause; see \"When a member needs an operator\" in docs/operate/self-repair.md.");
+                                + "Check the volumes of all members. Fix the cause; see \"When a member needs an operator\" in docs/reference/self-repair.md.");
             case DOWN ->
                 about(
                         member,

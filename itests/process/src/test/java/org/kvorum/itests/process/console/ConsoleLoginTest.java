@@ -86,7 +86,7 @@ class ConsoleLoginTest {
         }
     }
 
-    /** Begins as kubeadm leaves a member, and ends as docs/operate/security.md recommends. */
+    /** Begins as kubeadm leaves a member, and ends as docs/operate/users.md recommends. */
     @Test
     @Needs({Program.NSS_TOOLS, Program.OPENSSL})
     void aBrowserWithACertificateWorksWithAndWithoutUsers(@TempDir Path home) throws Exception {
