@@ -42,13 +42,22 @@ final class PinnedDirectories {
         return pathOf(descriptor);
     }
 
-    private void releaseDeleted() throws IOException {
+    private void releaseDeleted() {
         for (var each = descriptors.values().iterator(); each.hasNext(); ) {
             int descriptor = each.next();
-            if (Files.getAttribute(pathOf(descriptor), "unix:nlink").equals(0)) {
+            if (isDeleted(descriptor)) {
                 each.remove();
                 new Libc().call("close", descriptor, 0);
             }
+        }
+    }
+
+    private static boolean isDeleted(int descriptor) {
+        try {
+            return Files.getAttribute(pathOf(descriptor), "unix:nlink").equals(0);
+        } catch (IOException unknown) {
+            // NFS reports an error for a deleted directory. To keep its descriptor does no harm.
+            return false;
         }
     }
 
