@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Codec;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLease;
@@ -209,7 +211,9 @@ class ApplicationThreadsTest {
                     .txn(Txn.when().then(Put.of(key, "v"), Put.of("data/" + key, "v")))
                     .revision();
             return switch (type.getSimpleName()) {
-                case "String" -> key;
+                case "String", "Object" -> key;
+                case "Codec" -> Codec.<String>text(text -> text, text -> text);
+                case "Consumer" -> (Consumer<Object>) _ -> callback();
                 case "Bytes" -> Bytes.utf8(key);
                 case "boolean" -> true;
                 case "int" -> 10;
@@ -284,7 +288,7 @@ class ApplicationThreadsTest {
         private void callback() {
             var thread = Thread.currentThread();
             applicationThreads.put(thread, "a callback of " + name);
-            boolean allowed = thread.getName().matches("application|kvorum-(client-future|client-listener|ready)");
+            boolean allowed = thread.getName().matches("application|kvorum-(client-future|client-listener|client-loss|ready)");
             if (!allowed) {
                 violations.add("a callback of " + name + " runs on " + thread.getName());
             }
