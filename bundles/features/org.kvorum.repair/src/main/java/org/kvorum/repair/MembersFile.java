@@ -72,6 +72,9 @@ final class MembersFile {
                 }
             }
         }
+        if (text.strip().endsWith(",")) {
+            throw new IOException(file + " may be truncated: it must not end with a comma");
+        }
         if (entries.isEmpty()) {
             throw new IOException(file + " lists no member");
         }
