@@ -68,9 +68,10 @@ final class S3Objects implements ObjectStore {
         try {
             return bucket.call("read", name, s3 -> {
                 var body = s3.getObject(get -> get.bucket(location.bucket()).key(location.prefix() + name));
-                if (body.response().eTag() == null) {
+                // A store on a file system has no ETag for a file that was copied in.
+                if (body.response().eTag() == null && body.response().lastModified() == null) {
                     body.abort();
-                    throw S3Errors.malformed("it has no ETag");
+                    throw S3Errors.malformed("it has neither ETag nor Last-Modified");
                 }
                 return new Download(name, body);
             });
