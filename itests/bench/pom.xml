@@ -59,6 +59,10 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
@@ -147,7 +151,7 @@
       <id>full</id>
       <build>
         <plugins>
-          <!-- This plugin never runs. It only gives the order of the build: CostTest starts the distribution. -->
+          <!-- This plugin never runs. It only gives the order of the build: tests start the distribution. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>

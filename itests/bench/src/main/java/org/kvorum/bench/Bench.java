@@ -20,15 +20,13 @@ import picocli.CommandLine.HelpCommand;
         footer = {
             "",
             "Examples:",
-            "  bench startup --etcd /usr/bin/etcd",
-            "  bench compare --loads put,read --kvorum-args=--storage-engine=xodus",
-            "  bench compare --loads watch-fanout --rounds 5 --build old=/opt/kvorum/bin/kvorum",
+            "  bench operations --etcd /usr/bin/etcd --only 'store: start' --engines xodus --sizes large",
+            "  bench operations --only watch: --rounds 5 --build old=/opt/kvorum/bin/kvorum",
             "",
             "Each command explains its options: bench COMMAND --help"
         },
         subcommands = {
-            EtcdToolCommand.class,
-            EverydayCommand.class,
+            OperationsCommand.class,
             StartupCommand.class,
             CompareCommand.class,
             KubernetesCommand.class,

@@ -7,7 +7,6 @@ import java.util.List;
 import org.kvorum.bench.compare.Comparison;
 import org.kvorum.bench.compare.Failover;
 import org.kvorum.bench.compare.Fault;
-import org.kvorum.bench.compare.Measurements;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,7 +38,7 @@ final class FailoverCommand extends ServersCommand {
     private Duration duration = Duration.ZERO;
 
     @Override
-    Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-        return new Failover(faults, duration, pauses).run(comparison);
+    Report measure(Comparison comparison, List<String> servers) throws IOException, InterruptedException {
+        return Report.of(new Failover(faults, duration, pauses).run(comparison), servers);
     }
 }

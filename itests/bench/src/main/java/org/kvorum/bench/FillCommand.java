@@ -7,6 +7,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.kvorum.bench.compare.Narrator;
 import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.FillLoad;
 import org.kvorum.bench.load.Keys;
@@ -51,7 +52,7 @@ final class FillCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         FillLoad load = new FillLoad(new Keys(keyPrefix, keySpace), new Values(valueSize, keySpace), BATCH, lease);
-        ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
+        Narrator progress = new Narrator(spec.commandLine().getErr());
         var member = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
         try (Engine engine = Engine.open(List.of(member), 1, Optional::empty, progress)) {
             Result result = engine.run(load, Plan.ofTotal(CLIENTS, load.operations()));

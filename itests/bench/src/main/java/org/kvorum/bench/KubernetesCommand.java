@@ -2,13 +2,12 @@
 package org.kvorum.bench;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bench.compare.Comparison;
 import org.kvorum.bench.compare.Kubernetes;
-import org.kvorum.bench.compare.Measurements;
+import org.kvorum.bench.compare.SelfSigned;
 import org.kvorum.bench.compare.ServerKind;
 import org.kvorum.bench.h2.Security;
 import picocli.CommandLine.Command;
@@ -43,23 +42,17 @@ final class KubernetesCommand extends ServersCommand {
 
     @Override
     List<String> prepare() throws IOException, InterruptedException {
-        Path pem = SelfSigned.create();
-        Security.useMutualTls(pem);
-        Path authority = SelfSigned.withoutKey(pem);
-        List<String> arguments = new ArrayList<>(List.of(ServerKind.QUOTA, Long.toString(QUOTA_BYTES)));
-        for (String side : List.of("--", "--peer-")) {
-            arguments.add(side + "client-cert-auth");
-            arguments.add(side + "cert-file=" + pem);
-            arguments.add(side + "key-file=" + pem);
-            arguments.add(side + "trusted-ca-file=" + authority);
-        }
+        SelfSigned tls = SelfSigned.create();
+        Security.useMutualTls(tls.pem());
+        List<String> arguments = new ArrayList<>(tls.arguments());
+        arguments.addAll(List.of(ServerKind.QUOTA, Long.toString(QUOTA_BYTES)));
         // As kubeadm sets it.
         arguments.add("--watch-progress-notify-interval=5s");
         return arguments;
     }
 
     @Override
-    Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-        return new Kubernetes(nodes, duration).run(comparison);
+    Report measure(Comparison comparison, List<String> servers) throws IOException, InterruptedException {
+        return Report.of(new Kubernetes(nodes, duration).run(comparison), servers);
     }
 }

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bench.compare.Comparison;
 import org.kvorum.bench.compare.Measurements;
+import org.kvorum.bench.compare.Narrator;
 import org.kvorum.bench.compare.ServerKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,12 +35,12 @@ import picocli.CommandLine.Spec;
 abstract class ServersCommand implements Callable<Integer> {
 
     @Option(names = "--kvorum", paramLabel = "PROGRAM", description = "Kvorum's start script")
-    private Path kvorum = Path.of("./kvorum");
+    Path kvorum = Path.of("distro/target/kvorum/bin/kvorum");
 
     @Option(
             names = "--build",
             paramLabel = "NAME=PROGRAM",
-            description = "Another build of Kvorum to measure; repeatable. Adds a table with the ratios to it")
+            description = "Another build of Kvorum to measure; repeatable")
     private @Nullable Map<String, Path> builds;
 
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "etcd, to compare with")
@@ -73,45 +76,62 @@ abstract class ServersCommand implements Callable<Integer> {
         return List.of();
     }
 
-    abstract Measurements measure(Comparison comparison) throws IOException, InterruptedException;
+    /** Returns the servers that are measured for a build of Kvorum. */
+    Stream<ServerKind> variants(ServerKind build) {
+        return Stream.of(build);
+    }
+
+    /** What a command prints, and the numbers behind it. */
+    record Report(String tables, Measurements numbers) {
+
+        /** Has a table of all servers, and one with the ratios to each other build. */
+        static Report of(Measurements numbers, List<String> servers) {
+            String ratios = servers.stream()
+                    .filter(name -> name.startsWith(ServerKind.KVORUM + "-"))
+                    .map(name -> "\n" + numbers.ratios(ServerKind.KVORUM, name))
+                    .collect(Collectors.joining());
+            return new Report(numbers.table(servers) + ratios, numbers);
+        }
+    }
+
+    abstract Report measure(Comparison comparison, List<String> servers) throws IOException, InterruptedException;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<ServerKind> others = new ArrayList<>();
+        List<ServerKind> servers = new ArrayList<>();
+        variants(kind(ServerKind.KVORUM, kvorum, kvorumArguments)).forEach(servers::add);
         if (builds != null) {
             for (var build : builds.entrySet()) {
-                others.add(kind(ServerKind.KVORUM + "-" + build.getKey(), build.getValue(), kvorumArguments));
+                variants(kind(ServerKind.KVORUM + "-" + build.getKey(), build.getValue(), kvorumArguments))
+                        .forEach(servers::add);
             }
         }
-        List<ServerKind> servers = new ArrayList<>(List.of(kind(ServerKind.KVORUM, kvorum, kvorumArguments)));
-        servers.addAll(others);
         if (etcd != null) {
             servers.add(kind(ServerKind.ETCD, etcd, etcdArguments));
         }
         List<String> common = prepare();
         servers.replaceAll(server -> server.with(common));
 
-        ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
-        ConsoleNarrator narrator = new ConsoleNarrator(progress);
+        PrintWriter err = spec.commandLine().getErr();
+        Narrator narrator = new Narrator(err);
         Path directory = Files.createTempDirectory(Files.createDirectories(temp), "kvorum-bench");
         narrator.note(Machine.describe() + ", " + Machine.fileSystem(directory));
         if (List.of("tmpfs", "ramfs").contains(Files.getFileStore(directory).type())) {
             narrator.complain(directory + " is in memory: nothing is durable there; choose a disk with --temp");
         }
-        Measurements measurements = measure(new Comparison(servers, rounds, directory, narrator));
+        var names = servers.stream().map(ServerKind::name).toList();
+        Report report = measure(new Comparison(servers, rounds, directory, narrator), names);
         // Not reached after an exception, so the servers' logs are kept.
         Files.delete(directory);
-        progress.clear();
 
         PrintWriter out = spec.commandLine().getOut();
-        out.print(measurements.table(servers.stream().map(ServerKind::name).toList()));
-        others.forEach(other -> out.print("\n" + measurements.ratios(ServerKind.KVORUM, other.name())));
+        out.print(report.tables());
         out.flush();
         if (json != null) {
-            Files.writeString(json, measurements.json());
+            Files.writeString(json, report.numbers().json());
         }
-        progress.prefix("bench: ");
-        narrator.complaints().forEach(progress::note);
+        narrator.complaints().forEach(complaint -> err.println("bench: " + complaint));
+        err.flush();
         return narrator.complaints().isEmpty() ? 0 : 1;
     }
 

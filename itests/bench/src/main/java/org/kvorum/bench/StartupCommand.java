@@ -3,16 +3,16 @@ package org.kvorum.bench;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.kvorum.bench.compare.Comparison;
-import org.kvorum.bench.compare.Measurements;
 import org.kvorum.bench.compare.Startup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "startup",
-        description = "The cost of a start, the latency just after it, and the cost of an idle member. --rounds applies"
-                + " to the latency and to the idle memory. The restart with 0.25 CPU needs root, for a control group.")
+        description = "The cost of a start and of an idle member. --rounds applies to the idle memory."
+                + " The restart with 0.25 CPU needs root, for a control group.")
 final class StartupCommand extends ServersCommand {
 
     @Option(names = "--starts", paramLabel = "N", description = "Starts of each server with an empty data directory")
@@ -26,7 +26,7 @@ final class StartupCommand extends ServersCommand {
     private Duration idle = Duration.ZERO;
 
     @Override
-    Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-        return new Startup(starts, idle).run(comparison);
+    Report measure(Comparison comparison, List<String> servers) throws IOException, InterruptedException {
+        return Report.of(new Startup(starts, idle).run(comparison), servers);
     }
 }

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.bench.h2.Method;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import picocli.CommandLine;
 
 class BenchTest {
@@ -45,10 +50,32 @@ class BenchTest {
     void everyCommandExplainsItself() {
         CommandLine bench = Bench.commandLine();
         assertThat(bench.getSubcommands())
-                .containsKeys("etcd-tool", "everyday", "startup", "compare", "kubernetes", "failover", "fill");
+                .containsKeys("operations", "startup", "compare", "kubernetes", "failover", "fill");
         bench.getSubcommands()
                 .forEach(
                         (name, command) -> assertThat(command.getUsageMessage()).contains("Usage: bench " + name));
+    }
+
+    @Test
+    @Tag("full")
+    @Needs(Program.ETCD)
+    void everyOperationSucceedsOnKvorumAndOnEtcd(@TempDir Path directory) {
+        int status = run(
+                "operations",
+                "--only=store|new:",
+                "--sizes=tiny",
+                "--engines=bbolt",
+                "--scale=0.005",
+                "--kvorum=../../distro/target/kvorum/bin/kvorum",
+                "--etcd=" + Program.ETCD.path(),
+                "--temp=" + directory);
+
+        assertThat(err.toString().lines().filter(line -> line.startsWith("bench: ")))
+                .allMatch(line -> line.contains("is in memory"));
+        assertThat(out.toString())
+                .as("status %d: %s", status, err)
+                .containsPattern("three members, new . put, one client . 1/s . \\**\\d")
+                .containsPattern("tiny store . 17 . \\**\\d");
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.kvorum.bench.compare;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,10 +14,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.kvorum.bench.h2.FirstResponses;
+import java.util.stream.Stream;
+import org.kvorum.bench.h2.Links;
+import org.kvorum.bench.h2.Method;
+import org.kvorum.bench.h2.Payload;
+import org.kvorum.bench.load.Exchange;
 import org.kvorum.bench.load.LeaderSearch;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Ticks;
+import org.kvorum.bench.load.Wire;
 
 /**
  * A cluster of one or more members of one kind on this machine. The members keep their ports and their data when they
@@ -75,12 +81,8 @@ final class Cluster implements AutoCloseable {
         spawnedNanos = Ticks.nanos();
         members.clear();
         for (Seat seat : seats) {
-            members.add(process(seat));
+            members.add(ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), complaints));
         }
-    }
-
-    private ServerProcess process(Seat seat) throws IOException {
-        return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), complaints);
     }
 
     int size() {
@@ -92,27 +94,26 @@ final class Cluster implements AutoCloseable {
         return members.stream().map(ServerProcess::address).toList();
     }
 
-    List<ServerProcess> members() {
-        return List.copyOf(members);
-    }
-
     ServerProcess member(int index) {
         return members.get(index);
     }
 
     /** Waits until all members serve clients. Returns the seconds since {@link #start}. */
     double awaitReady() throws IOException, InterruptedException {
-        boolean alone = members.size() == 1;
-        try (FirstResponses answers =
-                alone ? FirstResponses.ofReads(addresses()) : FirstResponses.ofReadsAndPuts(addresses())) {
-            CompletableFuture<Double> all = answers.all().thenApply(done -> sinceStart());
-            await(all, members);
-            return all.join();
-        }
+        return (awaitServing(members) - spawnedNanos) / 1e9;
     }
 
-    private double sinceStart() {
-        return (Ticks.nanos() - spawnedNanos) / 1e9;
+    /** Waits until members or proxies respond to a linearizable read, several also to a put. Returns that time. */
+    static long awaitServing(List<ServerProcess> servers) throws IOException, InterruptedException {
+        var methods = servers.size() == 1 ? List.of(Method.RANGE) : List.of(Method.RANGE, Method.PUT);
+        Payload key = out -> Wire.bytes(out, 1, "started".getBytes(StandardCharsets.US_ASCII));
+        try (Links links =
+                Links.open(servers.stream().map(ServerProcess::address).toList(), servers.size())) {
+            var responses = links.all().stream()
+                    .flatMap(link -> methods.stream().map(method -> Exchange.untilOk(link, method, key, _ -> {})));
+            await(CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new)), servers);
+            return Ticks.nanos();
+        }
     }
 
     private static void await(CompletableFuture<?> answered, List<ServerProcess> members)
@@ -133,13 +134,16 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Starts a stopped or killed member again, and waits until it answers a linearizable read. */
-    void restart(int index) throws IOException, InterruptedException {
-        members.set(index, process(seats.get(index)));
-        ServerProcess member = members.get(index);
-        try (FirstResponses answers = FirstResponses.ofReads(List.of(member.address()))) {
-            await(answers.all(), List.of(member));
-        }
+    /** Starts a member that has been added. The caller ends it. */
+    ServerProcess join(Seat seat) throws IOException {
+        var all = Stream.concat(seats.stream(), Stream.of(seat)).toList();
+        var joining = kind.with(List.of("--initial-cluster-state=existing"));
+        return ServerProcess.start(joining, seat, all, directory.resolve(seat.name()), complaints);
+    }
+
+    /** Returns the arguments with which a restore creates the data directory of a member. */
+    List<String> identity(int index, Path dataDirectory) {
+        return ServerKind.identity(dataDirectory, seats.get(index), seats);
     }
 
     /** Returns the index of the leader, after all members agree on it. */
@@ -149,7 +153,7 @@ final class Cluster implements AutoCloseable {
 
     /** Returns the resources used by all members together; empty if one of them is not running. */
     Optional<ProcessUsage> usage() {
-        List<ProcessUsage> usages = usages();
+        var usages = members.stream().flatMap(member -> member.usage().stream()).toList();
         return usages.size() < members.size()
                 ? Optional.empty()
                 : usages.stream().reduce(ProcessUsage::plus);
@@ -157,10 +161,6 @@ final class Cluster implements AutoCloseable {
 
     /** Returns the CPU time of all members; throws if one of them is not running. */
     long cpuMicros() throws IOException {
-        return cpuMicros(members);
-    }
-
-    static long cpuMicros(List<ServerProcess> members) throws IOException {
         long micros = 0;
         for (ServerProcess member : members) {
             micros += member.usage()
@@ -168,11 +168,6 @@ final class Cluster implements AutoCloseable {
                     .cpuMicros();
         }
         return micros;
-    }
-
-    /** Returns the resources used by each running member. */
-    List<ProcessUsage> usages() {
-        return members.stream().flatMap(member -> member.usage().stream()).toList();
     }
 
     /** Stops all members at the same time with SIGTERM, and returns when they have ended. */

@@ -44,6 +44,11 @@ public final class Comparison {
         return new Comparison(servers, otherRounds, directory, narrator);
     }
 
+    /** Returns a single turn of the last server, which is etcd if that takes part. */
+    Comparison ofLastServer() {
+        return new Comparison(List.of(servers.getLast()), 1, directory, narrator);
+    }
+
     /** Runs the experiment with each server in each round, on the loopback interface. */
     void eachTurn(int members, Experiment experiment) throws IOException, InterruptedException {
         eachTurn(members, seats -> seats, experiment);
@@ -72,7 +77,10 @@ public final class Comparison {
         never.completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
-    private static void delete(Path directory) throws IOException {
+    static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return;
+        }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);

@@ -49,14 +49,18 @@ public final class Measurements {
      */
     public String ratios(String server, String reference) {
         return markdown(List.of(server + " / " + reference), (row, metric) -> {
-            List<Double> above = values(row, server, metric);
-            List<Double> below = values(row, reference, metric);
-            OptionalDouble ratio = median(IntStream.range(0, Math.min(above.size(), below.size()))
-                    .mapToObj(round -> above.get(round) / below.get(round))
-                    .filter(Double::isFinite)
-                    .toList());
+            OptionalDouble ratio = ratio(row, metric, server, reference);
             return Stream.of(ratio.isPresent() ? String.format(Locale.ROOT, "%.2f", ratio.getAsDouble()) : "");
         });
+    }
+
+    OptionalDouble ratio(String row, Metric metric, String server, String reference) {
+        List<Double> above = values(row, server, metric);
+        List<Double> below = values(row, reference, metric);
+        return median(IntStream.range(0, Math.min(above.size(), below.size()))
+                .mapToObj(round -> above.get(round) / below.get(round))
+                .filter(Double::isFinite)
+                .toList());
     }
 
     private String markdown(List<String> columns, BiFunction<String, Metric, Stream<String>> cells) {
@@ -75,7 +79,7 @@ public final class Measurements {
         return metrics.stream().flatMap(cells).collect(Collectors.joining(" | ", "| " + first + " | ", " |\n"));
     }
 
-    private List<Double> values(String row, String server, Metric metric) {
+    List<Double> values(String row, String server, Metric metric) {
         return rows.getOrDefault(row, Map.of()).getOrDefault(server, List.of()).stream()
                 .flatMap(values -> Stream.ofNullable(values.get(metric)))
                 .toList();
@@ -98,8 +102,8 @@ public final class Measurements {
             for (int round = 0; round < rounds.size(); round++) {
                 StringJoiner values = new StringJoiner(",", "{", "}");
                 rounds.get(round)
-                        .forEach((metric, value) ->
-                                values.add(String.format(Locale.ROOT, "\"%s\":%.3f", metric.title(), value)));
+                        .forEach((metric, value) -> values.add(
+                                String.format(Locale.ROOT, "\"%s\":%s", metric.title(), value.isNaN() ? null : value)));
                 json.add(String.format(
                         Locale.ROOT,
                         "{\"%s\":\"%s\",\"server\":\"%s\",\"round\":%d,\"values\":%s}",

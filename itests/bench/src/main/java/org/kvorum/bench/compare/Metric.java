@@ -3,9 +3,7 @@ package org.kvorum.bench.compare;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.StringJoiner;
 
 /**
  * What a table shows in one column for each server.
@@ -29,13 +27,6 @@ record Metric(String title, boolean worst) {
     /** Returns the number that stands for those of all rounds. */
     OptionalDouble of(List<Double> numbers) {
         return worst ? numbers.stream().mapToDouble(Double::doubleValue).max() : Measurements.median(numbers);
-    }
-
-    /** Returns numbers with their titles, in one line. */
-    static String describe(Map<Metric, Double> values) {
-        StringJoiner line = new StringJoiner("; ");
-        values.forEach((metric, value) -> line.add((metric.title + " " + format(value)).strip()));
-        return line.toString();
     }
 
     /** Returns two significant digits of a small fraction, and otherwise a whole number. */

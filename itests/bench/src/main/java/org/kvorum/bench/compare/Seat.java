@@ -13,9 +13,6 @@ import org.kvorum.bench.h2.Security;
 /**
  * The name of a member and its addresses, which stay the same after a restart.
  *
- * @param name in the cluster
- * @param clientPort the client port
- * @param peerPort the port for other members
  * @param host its IP address
  * @param launcher the command that runs a program where that address is; empty for this network namespace
  */

@@ -15,13 +15,8 @@ import java.util.stream.Collectors;
  */
 public record ServerKind(String name, Path program, List<String> extraArguments) {
 
-    /** The name of Kvorum. */
     public static final String KVORUM = "Kvorum";
-
-    /** The name of etcd. */
     public static final String ETCD = "etcd";
-
-    /** The flag for the quota. */
     public static final String QUOTA = "--quota-backend-bytes";
 
     /** More than the loads with small values write, so that no alarm ends a run. */
@@ -57,7 +52,7 @@ public record ServerKind(String name, Path program, List<String> extraArguments)
     }
 
     /** Returns the arguments that say who a member is. */
-    private static List<String> identity(Path dataDirectory, Seat seat, List<Seat> seats) {
+    static List<String> identity(Path dataDirectory, Seat seat, List<Seat> seats) {
         return List.of(
                 "--name",
                 seat.name(),

@@ -2,7 +2,9 @@
 package org.kvorum.bench.compare;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,14 +50,20 @@ final class ServerProcess implements AutoCloseable {
     static ServerProcess start(
             ServerKind kind, Seat seat, List<Seat> seats, Path directory, Consumer<String> complaints)
             throws IOException {
+        String title = seats.size() == 1 ? kind.name() : kind.name() + " " + seat.name();
+        var command = kind.command(directory.resolve("data"), seat, seats);
+        return start(title, command, seat.clientAddress(), directory, complaints);
+    }
+
+    static ServerProcess start(
+            String title, List<String> command, InetSocketAddress address, Path directory, Consumer<String> complaints)
+            throws IOException {
         Files.createDirectories(directory);
         Path log = directory.resolve("server.log");
-        ProcessBuilder builder = new ProcessBuilder(kind.command(directory.resolve("data"), seat, seats))
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        InetSocketAddress address = seat.clientAddress();
-        String title = seats.size() == 1 ? kind.name() : kind.name() + " " + seat.name();
+                .redirectOutput(log.toFile());
         return new ServerProcess(title, builder.start(), address, log, complaints);
     }
 
@@ -127,6 +135,7 @@ final class ServerProcess implements AutoCloseable {
     public void close() {
         if (process.isAlive()) {
             killAll();
+            process.onExit().join();
         }
     }
 
@@ -134,6 +143,14 @@ final class ServerProcess implements AutoCloseable {
         List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
         all.add(process.toHandle());
         all.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    boolean hasLogged(String text) {
+        try {
+            return Files.readString(log, StandardCharsets.ISO_8859_1).contains(text);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     /** Returns the end of the member's log. */

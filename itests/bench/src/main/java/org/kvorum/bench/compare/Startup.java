@@ -9,16 +9,11 @@ import java.util.List;
 import java.util.Map;
 import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.Keys;
-import org.kvorum.bench.load.Load;
-import org.kvorum.bench.load.Plan;
 import org.kvorum.bench.load.ProcessUsage;
-import org.kvorum.bench.load.PutLoad;
-import org.kvorum.bench.load.RangeLoad;
-import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Values;
 
 /**
- * Measures the cost of a start, the latency just after it, and the cost of an idle member. Needs Linux.
+ * Measures the cost of a start and the cost of an idle member. Needs Linux.
  *
  * @param starts how often each server starts with an empty data directory
  * @param idle how long the idle CPU usage is measured
@@ -28,8 +23,6 @@ public record Startup(int starts, Duration idle) {
     private static final Keys KEYS = new Keys("cold/", 10_000);
     private static final int VALUE_BYTES = 256;
     private static final int CONNECTIONS = 10;
-    private static final int RATE = 2_000;
-    private static final Duration FIRST_SECONDS = Duration.ofSeconds(5);
 
     /** Receives one figure of a cluster. */
     private interface Rows {
@@ -44,12 +37,10 @@ public record Startup(int starts, Duration idle) {
             narrator.note(row + ": " + Metric.format(value));
         };
         Comparison once = comparison.withRounds(1);
-        narrator.note("warming up the load generator and the page cache");
-        once.eachTurn(1, cluster -> firstRequests(cluster, (any, row, value) -> {}, narrator));
         comparison.withRounds(starts).eachTurn(1, cluster -> start(cluster, rows));
         once.eachTurn(1, cluster -> limitedRestart(cluster, rows, narrator));
         comparison.eachTurn(1, cluster -> {
-            firstRequests(cluster, rows, narrator);
+            fill(cluster, KEYS, narrator);
             idleMemory(cluster, rows);
         });
         once.eachTurn(3, cluster -> idleCpu(cluster, rows, narrator));
@@ -66,7 +57,7 @@ public record Startup(int starts, Duration idle) {
         cluster.stop();
     }
 
-    /** Writes keys, and stops the cluster: a server that has just written them would not be cold. */
+    /** Writes keys, and stops the cluster: the measurements begin with a restart. */
     private static void fill(Cluster cluster, Keys keys, Narrator narrator) throws IOException, InterruptedException {
         cluster.start();
         cluster.awaitReady();
@@ -74,24 +65,6 @@ public record Startup(int starts, Duration idle) {
             engine.fill(keys, new Values(VALUE_BYTES, 1));
         }
         cluster.stop();
-    }
-
-    private static void firstRequests(Cluster cluster, Rows rows, Narrator narrator)
-            throws IOException, InterruptedException {
-        fill(cluster, KEYS, narrator);
-        for (Load load : List.of(new PutLoad(KEYS, new Values(VALUE_BYTES, 1)), new RangeLoad(KEYS))) {
-            cluster.start();
-            cluster.awaitReady();
-            try (Engine engine = Engine.open(cluster.addresses(), CONNECTIONS, cluster::usage, narrator)) {
-                // As many clients as requests a second, so that a server may stop for a second.
-                Result result = engine.run(load, new Plan(RATE, Duration.ZERO, FIRST_SECONDS, 0, RATE));
-                narrator.finished(load.name(), result);
-                String what = " latency of " + load.name() + "s in the first 5 s, in ms";
-                rows.add(cluster, "median" + what, result.latencyMicros(50) / 1e3);
-                rows.add(cluster, "p99" + what, result.latencyMicros(99) / 1e3);
-            }
-            cluster.stop();
-        }
     }
 
     private void idleMemory(Cluster cluster, Rows rows) throws IOException, InterruptedException {

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** A connection to one endpoint, which is replaced when it is lost. All methods run on its event loop. */
 public final class Link implements Http2Connection.Listener {
 
+    /** It is the precision of the time of a start. */
+    private static final long RECONNECT_MILLIS = 5;
+
     private final Bootstrap bootstrap;
     private final EventLoop loop;
     private final InetSocketAddress address;
-    private final Duration reconnectDelay;
     private final ArrayDeque<Consumer<Http2Connection>> waiters = new ArrayDeque<>();
     private @Nullable Http2Connection current;
     private boolean closed;
@@ -31,8 +32,7 @@ public final class Link implements Http2Connection.Listener {
      *
      * @param prototype the transport and its options; event loop and handler are set here
      */
-    Link(Bootstrap prototype, EventLoop loop, InetSocketAddress address, Duration reconnectDelay) {
-        this.reconnectDelay = reconnectDelay;
+    Link(Bootstrap prototype, EventLoop loop, InetSocketAddress address) {
         this.loop = loop;
         this.address = address;
         this.bootstrap = prototype.clone(loop);
@@ -121,7 +121,7 @@ public final class Link implements Http2Connection.Listener {
 
     private void reconnectLater() {
         if (!closed) {
-            var unused = loop.schedule(this::connect, reconnectDelay.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = loop.schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

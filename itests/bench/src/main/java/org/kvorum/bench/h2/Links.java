@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 /** The event loop and the connections of a load generator. Connections are spread evenly over the endpoints. */
 public final class Links implements AutoCloseable {
 
-    private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final long QUIET_SECONDS_MAX = 5;
 
@@ -38,10 +37,6 @@ public final class Links implements AutoCloseable {
 
     /** Starts connecting and returns at once. */
     public static Links open(List<InetSocketAddress> endpoints, int connections) {
-        return open(endpoints, connections, RECONNECT_DELAY);
-    }
-
-    static Links open(List<InetSocketAddress> endpoints, int connections, Duration reconnectDelay) {
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         Class<? extends Channel> type = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
@@ -55,7 +50,7 @@ public final class Links implements AutoCloseable {
         List<Link> links = new ArrayList<>();
         for (int i = 0; i < connections; i++) {
             EventLoop loop = group.next();
-            Link link = new Link(prototype, loop, endpoints.get(i % endpoints.size()), reconnectDelay);
+            Link link = new Link(prototype, loop, endpoints.get(i % endpoints.size()));
             links.add(link);
             loop.execute(link::connect);
         }

@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.h2;
 
-/**
- * A gRPC method, identified by the path of its requests.
- *
- * @param path {@code /package.Service/Method}
- */
+/** A gRPC method, identified by the path of its requests: {@code /package.Service/Method}. */
 public record Method(String path) {
 
     public static final Method RANGE = new Method("/etcdserverpb.KV/Range");

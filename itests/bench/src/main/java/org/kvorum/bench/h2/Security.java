@@ -13,8 +13,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How all connections of this program are protected. It is set before the first connection. Certificates of servers are
- * not verified. Uses BoringSSL if it is there, so that the load generator needs little of the processor.
+ * How all connections of this program are protected. It is set while none is open. Certificates of servers are not
+ * verified. Uses BoringSSL if it is there, so that the load generator needs little of the processor.
  */
 public final class Security {
 
@@ -38,6 +38,10 @@ public final class Security {
                         SelectedListenerFailureBehavior.ACCEPT,
                         "h2"))
                 .build();
+    }
+
+    public static void usePlaintext() {
+        tls = null;
     }
 
     public static @Nullable SslContext tls() {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.kvorum.bench.h2.Link;
 import org.kvorum.bench.h2.Method;
 import org.kvorum.bench.load.Exchange;
+import org.kvorum.bench.load.Listing;
 import org.kvorum.bench.load.Ticks;
 import org.kvorum.bench.load.Wire;
 

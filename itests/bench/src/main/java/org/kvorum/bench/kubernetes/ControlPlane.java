@@ -20,6 +20,7 @@ import org.kvorum.bench.h2.Link;
 import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.Exchange;
 import org.kvorum.bench.load.Meter;
+import org.kvorum.bench.load.Plan;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Progress;
 import org.kvorum.bench.load.Ticks;
@@ -81,7 +82,7 @@ public final class ControlPlane implements AutoCloseable {
     /** Creates the objects, starts the API servers, and runs the load. */
     public Outcome run(int nodes, Timing timing) throws IOException, InterruptedException {
         List<Write> writes = model.create(nodes);
-        engine.runAll(new Fill(contents, writes), writes.size());
+        engine.runAll(new Fill(contents, writes), Plan.ofTotal(Engine.PREPARING_CLIENTS, writes.size()));
         Run run = new Run(loop, timing);
         List<ApiServer> servers = IntStream.range(0, API_SERVERS)
                 .mapToObj(number -> new ApiServer(run, resource -> link(number, resource)))

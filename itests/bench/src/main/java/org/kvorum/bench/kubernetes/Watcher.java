@@ -18,6 +18,7 @@ import org.kvorum.bench.h2.Http2Connection;
 import org.kvorum.bench.h2.Link;
 import org.kvorum.bench.h2.Method;
 import org.kvorum.bench.h2.Payload;
+import org.kvorum.bench.load.Listing;
 import org.kvorum.bench.load.Ticks;
 import org.kvorum.bench.load.Wire;
 import org.kvorum.bench.load.WireReader;

@@ -23,7 +23,7 @@ public final class Engine implements AutoCloseable {
     private static final Duration UP_TIMEOUT = Duration.ofSeconds(10);
     private static final long REPORT_MILLIS = 1_000;
     private static final long LAST_ANSWERS_MILLIS = 10_000;
-    private static final int PREPARING_CLIENTS = 64;
+    public static final int PREPARING_CLIENTS = 64;
     private static final int FILL_BATCH = 100;
 
     private final Links links;
@@ -61,18 +61,19 @@ public final class Engine implements AutoCloseable {
         return new Meter(operations, server);
     }
 
-    /** Runs {@code total} operations of a load to prepare another one. */
-    public void runAll(Load load, long total) throws InterruptedException {
-        Result result = run(load, Plan.ofTotal(PREPARING_CLIENTS, total));
-        if (!result.errors().isEmpty()) {
+    /** Runs a load for a total of operations, and throws unless all of them succeed. */
+    public Result runAll(Load load, Plan plan) throws InterruptedException {
+        Result result = run(load, plan);
+        if (result.operations() != plan.total()) {
             throw new IllegalStateException(load.name() + " failed: " + result.errors());
         }
+        return result;
     }
 
     /** Writes each key once. */
     public void fill(Keys keys, Values values) throws InterruptedException {
         FillLoad fill = new FillLoad(keys, values, FILL_BATCH, 0);
-        runAll(fill, fill.operations());
+        runAll(fill, Plan.ofTotal(PREPARING_CLIENTS, fill.operations()));
     }
 
     /** Runs a load, and measures it as planned. */
@@ -94,15 +95,13 @@ public final class Engine implements AutoCloseable {
         if (plan.total() > 0) {
             loop.submit(worker::start).await();
         }
-        await(finished, plan.total() == 0 ? plan.duration() : Duration.ofDays(1), load.name(), meter);
+        await(finished, plan.total() == 0 ? plan.duration() : Duration.ofMinutes(30), load.name(), meter);
         Meter.Reading after = meter.read();
         loop.submit(() -> worker.record(false)).await();
         loop.submit(worker::stop).await();
         await(finished, Duration.ofMillis(LAST_ANSWERS_MILLIS), load.name() + " (last answers)", meter);
-        long unanswered = worker.outstanding();
         loop.submit(worker::cancelAll).await();
-        return new Result(
-                before, after, new TreeMap<>(worker.errors()), unanswered, worker.latencies(), worker.seconds());
+        return new Result(before, after, new TreeMap<>(worker.errors()), worker.latencies());
     }
 
     /** Waits for the end of the run, at most for {@code limit}, and reports the progress. */

@@ -47,6 +47,14 @@ public final class Exchange extends Call {
         return exchange.ended;
     }
 
+    /** Repeats a request, a few hundred times a second, until it succeeds or the link is closed. */
+    public static CompletableFuture<Void> untilOk(
+            Link link, Method method, Payload request, Consumer<WireReader> responses) {
+        var later = CompletableFuture.delayedExecutor(3, TimeUnit.MILLISECONDS, link.loop());
+        return start(link, method, request, responses)
+                .exceptionallyComposeAsync(_ -> untilOk(link, method, request, responses), later);
+    }
+
     /** Waits for a result. A failure is thrown as it is if it is unchecked, and otherwise as an IOException. */
     public static <T> T await(Future<T> result, Duration limit, String what) throws IOException, InterruptedException {
         try {

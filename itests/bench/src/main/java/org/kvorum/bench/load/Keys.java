@@ -4,12 +4,7 @@ package org.kvorum.bench.load;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
-/**
- * The keys of a key space: a prefix and the key's number in ten digits, so that they sort by number.
- *
- * @param prefix the prefix of all keys
- * @param count the number of keys
- */
+/** The keys of a key space: a prefix and the key's number in ten digits, so that they sort by number. */
 public record Keys(String prefix, long count) {
 
     private static final int DIGITS = 10;

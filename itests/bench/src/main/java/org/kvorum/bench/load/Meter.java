@@ -7,18 +7,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the clock, the operation counter and the CPU time of both processes at the same time; the difference between
- * two readings is a measurement.
+ * Reads the clock, the operation counter and the CPU time of the server at the same time; the difference between two
+ * readings is a measurement.
  */
 public final class Meter {
 
     private final LongSupplier operations;
     private final Supplier<Optional<ProcessUsage>> server;
-    private final long ownPid = ProcessHandle.current().pid();
 
     /** The counters at one time; {@code server} is null if its process is unknown. */
     public record Reading(
-            long nanos, long operations, @Nullable ProcessUsage server, long ownCpuMicros) {
+            long nanos, long operations, @Nullable ProcessUsage server) {
 
         public double secondsSince(Reading earlier) {
             return (nanos - earlier.nanos) / 1e9;
@@ -36,7 +35,6 @@ public final class Meter {
 
     public Reading read() {
         ProcessUsage usage = server.get().orElse(null);
-        long own = ProcessUsage.of(ownPid).map(ProcessUsage::cpuMicros).orElse(0L);
-        return new Reading(Ticks.nanos(), operations.getAsLong(), usage, own);
+        return new Reading(Ticks.nanos(), operations.getAsLong(), usage);
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.load;
 
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import org.HdrHistogram.Histogram;
@@ -12,18 +11,9 @@ import org.HdrHistogram.Histogram;
  * @param before the counters at the start of the measured interval
  * @param after the counters at its end
  * @param errors the errors by gRPC status, including those before the measured interval
- * @param unanswered the number of requests that never got a response
  * @param latencies the latencies of the operations, in nanoseconds
- * @param bySecond the latencies by the second of the interval in which the request was due, for the first two minutes;
- *     empty for loads that do not record it
  */
-public record Result(
-        Meter.Reading before,
-        Meter.Reading after,
-        Map<String, Long> errors,
-        long unanswered,
-        Histogram latencies,
-        List<Histogram> bySecond) {
+public record Result(Meter.Reading before, Meter.Reading after, Map<String, Long> errors, Histogram latencies) {
 
     public double seconds() {
         return after.secondsSince(before);
@@ -49,9 +39,5 @@ public record Result(
         return micros == null || operations() == 0
                 ? OptionalDouble.empty()
                 : OptionalDouble.of((double) micros / operations());
-    }
-
-    public double clientCpuMicrosPerOperation() {
-        return operations() == 0 ? 0 : (double) (after.ownCpuMicros() - before.ownCpuMicros()) / operations();
     }
 }

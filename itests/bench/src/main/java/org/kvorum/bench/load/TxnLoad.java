@@ -85,40 +85,20 @@ public final class TxnLoad implements Load {
             boolean succeeded = false;
             while (response.next()) {
                 switch (response.field()) {
-                    case 1 -> revision = find(inner.enter(response), 3);
+                    case 1 -> revision = inner.enter(response).findNumber(3);
                     case 2 -> succeeded = response.number() != 0;
                     case 3 ->
-                        modRevision = descend(inner.enter(response), 1) // ResponseOp.response_range
-                                        && descend(inner, 2) // RangeResponse.kvs
-                                ? find(inner, 3) // KeyValue.mod_revision
+                        modRevision = inner.enter(response).find(1) // ResponseOp.response_range
+                                        && inner.enter(inner).find(2) // RangeResponse.kvs
+                                ? inner.enter(inner).findNumber(3) // KeyValue.mod_revision
                                 : 0;
                     default -> {
                         // other fields are not needed
                     }
                 }
             }
-            if (!succeeded) {}
             modRevisions[current] = succeeded ? revision : modRevision;
             return revision > 0;
-        }
-
-        private static boolean descend(WireReader message, int field) {
-            while (message.next()) {
-                if (message.field() == field) {
-                    message.enter(message);
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        private static long find(WireReader message, int field) {
-            while (message.next()) {
-                if (message.field() == field) {
-                    return message.number();
-                }
-            }
-            return 0;
         }
     }
 }

@@ -22,22 +22,18 @@ final class Worker {
     private static final long LATENCY_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final long RETRY_DELAY_MILLIS = 5;
-    private static final int SECONDS_MAX = 120;
-    private static final int DIGITS_OF_SECONDS = 2;
 
     private final EventLoop loop;
     private final double nanosPerArrival;
     private final List<Client> clients = new ArrayList<>();
     private final ArrayDeque<Client> idle = new ArrayDeque<>();
     private final Histogram latencies = new Histogram(1_000, LATENCY_NANOS_MAX, SIGNIFICANT_DIGITS);
-    private final List<Histogram> seconds = new ArrayList<>();
     private final Map<String, Long> errors = new TreeMap<>();
     private final AtomicLong completed = new AtomicLong();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private long budget;
     private int outstanding;
     private boolean recording;
-    private long recordingSinceNanos;
     private boolean stopping;
     private boolean timerArmed;
     private long firstArrivalNanos;
@@ -53,10 +49,6 @@ final class Worker {
         this.nanosPerArrival = ratePerSecond == 0 ? 0 : 1e9 / ratePerSecond;
     }
 
-    EventLoop loop() {
-        return loop;
-    }
-
     /** Returns the number of answered operations. Thread-safe. */
     long completed() {
         return completed.get();
@@ -69,14 +61,6 @@ final class Worker {
 
     Histogram latencies() {
         return latencies;
-    }
-
-    /**
-     * Returns the latencies by the second of the measurement in which the request was due; only of the first two
-     * minutes.
-     */
-    List<Histogram> seconds() {
-        return seconds;
     }
 
     Map<String, Long> errors() {
@@ -102,7 +86,6 @@ final class Worker {
 
     void record(boolean on) {
         recording = on;
-        recordingSinceNanos = Ticks.nanos();
     }
 
     void stop() {
@@ -116,10 +99,6 @@ final class Worker {
         clients.forEach(Client::cancel);
     }
 
-    int outstanding() {
-        return outstanding;
-    }
-
     void done(Client client, long startedNanos) {
         long now = Ticks.nanos();
         // There is one writer, and readers only show the progress, so no memory fence is needed.
@@ -127,7 +106,6 @@ final class Worker {
         if (recording) {
             long latency = Math.min(now - startedNanos, LATENCY_NANOS_MAX);
             latencies.recordValue(latency);
-            second(startedNanos).recordValue(latency);
         }
         outstanding--;
         if (nanosPerArrival > 0) {
@@ -137,15 +115,6 @@ final class Worker {
             next(client, now);
         }
         finishIfDone();
-    }
-
-    private Histogram second(long startedNanos) {
-        long since = Math.max(0, startedNanos - recordingSinceNanos);
-        int second = (int) Math.min(SECONDS_MAX, TimeUnit.NANOSECONDS.toSeconds(since));
-        while (seconds.size() <= second) {
-            seconds.add(new Histogram(1_000, LATENCY_NANOS_MAX, DIGITS_OF_SECONDS));
-        }
-        return seconds.get(second);
     }
 
     void failed(Client client, String reason) {

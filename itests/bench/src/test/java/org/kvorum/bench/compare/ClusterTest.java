@@ -37,13 +37,11 @@ class ClusterTest {
     void usageIsThatOfAllMembersOrNone() throws Exception {
         try (Cluster cluster = cluster("exec sleep 100", Seat.free(3, 2))) {
             cluster.start();
-            assertThat(cluster.usages()).hasSize(3);
             assertThat(cluster.usage()).isPresent();
             cluster.member(1).kill();
             assertThat(cluster.usage()).isEmpty();
             cluster.member(0).stop();
             cluster.member(2).stop();
-            assertThat(cluster.usages()).isEmpty();
         }
         assertThat(complaints).isEmpty();
     }

@@ -5,15 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EtcdToolTest {
     private static final String REPORT = "  Requests/sec:\t12.5\n  99% in 2.5e-01 secs.\n  99.9% in 3 secs.\n";
 
     @Test
-    void readsThroughputAndP99() throws IOException {
-        assertThat(EtcdTool.parse(REPORT)).isEqualTo(Map.of(Metric.THROUGHPUT, 12.5, Metric.P99, 250.0));
+    void readsTheThroughput() throws IOException {
+        assertThat(EtcdTool.parse(REPORT)).isEqualTo(12.5);
     }
 
     @Test

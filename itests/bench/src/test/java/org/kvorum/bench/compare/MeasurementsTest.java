@@ -66,7 +66,7 @@ class MeasurementsTest {
         add("A", 3, 4);
         assertThat(measurements.json())
                 .contains("\"load\":\"put\",\"server\":\"A\",\"round\":2,\"values\":{")
-                .contains("\"ops/s\":3.000");
+                .contains("\"ops/s\":3.0");
     }
 
     @Test

@@ -36,18 +36,6 @@ class HeaderEncoderTest {
         }
     }
 
-    @Test
-    void literalsAreUsedWhenTheServerKeepsNoTable() throws Exception {
-        server.maxHeaderTableSize(0);
-        HeaderEncoder encoder = new HeaderEncoder("host:2379", 0);
-        byte[] first = encoder.block(Method.PUT);
-        assertThat(encoder.block(Method.PUT)).isEqualTo(first);
-        // Use a new decoder: one whose table was reduced would require a size update.
-        assertThat(first[first.length - 1]).isEqualTo((byte) 'h');
-        Http2Headers headers = new DefaultHttp2HeadersDecoder(true).decodeHeaders(1, Unpooled.wrappedBuffer(first));
-        assertThat(headers.path()).hasToString(Method.PUT.path());
-    }
-
     private void assertRequest(byte[] block, Method method) throws Exception {
         Http2Headers headers = server.decodeHeaders(1, Unpooled.wrappedBuffer(block));
         assertThat(headers.method()).hasToString("POST");

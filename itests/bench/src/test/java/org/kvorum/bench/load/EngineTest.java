@@ -2,6 +2,7 @@
 package org.kvorum.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -63,7 +64,6 @@ class EngineTest {
             assertThat(result.operations()).isPositive();
             assertThat(result.seconds()).isGreaterThan(0.35);
             assertThat(result.latencyMicros(50)).isPositive().isLessThanOrEqualTo(result.latencyMicros(100));
-            assertThat(result.unanswered()).isZero();
         }
     }
 
@@ -113,7 +113,7 @@ class EngineTest {
                             responses.onNext(bytes(out -> Wire.number(out, 3, 1)));
                         }))
                 .unary(Method.PUT.path(), request -> {
-                    byte[] event = event(request);
+                    byte[] event = bytes(out -> Wire.head(out, 11, 0));
                     watchers.forEach(watcher -> {
                         synchronized (watcher) {
                             watcher.onNext(event);
@@ -122,34 +122,18 @@ class EngineTest {
                     return header;
                 });
         try (Engine engine = engine(3)) {
-            Result result = new WatchFanout("watched", 20, 5, 64, 2).run(engine, BRIEF);
-            assertThat(watchers).hasSize(20);
-            assertThat(result.errors()).isEmpty();
-            assertThat(result.operations()).isPositive();
-            assertThat(result.latencies().getTotalCount()).isPositive();
+            var watches = new Watches(engine);
+            watches.ofKeys(keys, 20, 0);
+            watches.await(20);
+            engine.runAll(new PutLoad(keys, new Values(64, 1)), Plan.ofTotal(1, 3));
+            watches.await(20 + 3 * 20);
+            assertThatIOException().isThrownBy(() -> watches.await(79)).withMessageContaining("got 80");
         }
     }
 
     private Engine engine(int connections) throws Exception {
         server.start();
         return Engine.open(List.of(server.address()), connections, Optional::empty, (what, seconds, perSecond) -> {});
-    }
-
-    /** Returns a WatchResponse with one event, whose pair has the key and value of the PutRequest. */
-    private static byte[] event(byte[] put) {
-        ByteBuf in = Unpooled.wrappedBuffer(put);
-        WireReader reader = new WireReader().reset(in, 0, put.length);
-        reader.next();
-        reader.next();
-        int start = reader.start();
-        int length = reader.length();
-        return bytes(out -> {
-            int pair = Wire.fieldBytes(length);
-            Wire.head(out, 11, Wire.fieldBytes(pair));
-            Wire.head(out, 2, pair);
-            Wire.head(out, 5, length);
-            out.writeBytes(in, start, length);
-        });
     }
 
     private static byte[] bytes(Consumer<ByteBuf> writer) {

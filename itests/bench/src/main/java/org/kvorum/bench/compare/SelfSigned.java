@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.bench;
+package org.kvorum.bench.compare;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,24 +8,27 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
-import java.util.regex.Pattern;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Creates a certificate for the loopback address that serves as that of servers, of clients and of their authority. */
-final class SelfSigned {
-
+/**
+ * A certificate for the loopback address that serves as that of servers, of clients and of their CA.
+ *
+ * @param pem the certificate and its key
+ * @param authority the certificate alone
+ */
+public record SelfSigned(Path pem, Path authority) {
     private static final String ALIAS = "bench";
     private static final String PASSWORD = "temporary";
-    private static final Pattern KEY = Pattern.compile("(?s)-----BEGIN [A-Z ]*KEY-----.*?KEY-----\\s*");
 
-    private SelfSigned() {}
-
-    /** Returns a PEM file with the certificate and its key, which is deleted when this program ends. */
-    static Path create() throws IOException, InterruptedException {
+    /** Creates the files, which are deleted when this program ends. */
+    public static SelfSigned create() throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("kvorum-bench-tls");
         Path store = directory.resolve("store.p12");
         Path pem = directory.resolve("bench.pem");
-        Stream.of(directory, store, pem).forEach(path -> path.toFile().deleteOnExit());
+        Path authority = directory.resolve("ca.pem");
+        Stream.of(directory, store, pem, authority)
+                .forEach(path -> path.toFile().deleteOnExit());
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
@@ -54,22 +57,20 @@ final class SelfSigned {
         }
         try {
             KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
-            return Files.writeString(
-                    pem,
-                    block("CERTIFICATE", keys.getCertificate(ALIAS).getEncoded())
-                            + block(
-                                    "PRIVATE KEY",
-                                    keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded()));
+            String certificate = block("CERTIFICATE", keys.getCertificate(ALIAS).getEncoded());
+            String key = block(
+                    "PRIVATE KEY", keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded());
+            return new SelfSigned(Files.writeString(pem, certificate + key), Files.writeString(authority, certificate));
         } catch (GeneralSecurityException unreadable) {
             throw new IOException("cannot read " + store, unreadable);
         }
     }
 
-    /** Returns a temporary file with the certificates of a PEM file: a file of authorities must have no key. */
-    static Path withoutKey(Path pem) throws IOException {
-        Path file = Files.createTempFile("kvorum-bench-ca", ".pem");
-        file.toFile().deleteOnExit();
-        return Files.writeString(file, KEY.matcher(Files.readString(pem)).replaceAll(""));
+    /** Returns the flags for mutual TLS with clients and peers. */
+    public List<String> arguments() {
+        return Stream.of("client-cert-auth", "cert-file=" + pem, "key-file=" + pem, "trusted-ca-file=" + authority)
+                .flatMap(flag -> Stream.of("--" + flag, "--peer-" + flag))
+                .toList();
     }
 
     private static String block(String label, byte[] content) {

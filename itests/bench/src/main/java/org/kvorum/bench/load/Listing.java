@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.bench.kubernetes;
+package org.kvorum.bench.load;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.bench.h2.Link;
 import org.kvorum.bench.h2.Method;
 import org.kvorum.bench.h2.Payload;
-import org.kvorum.bench.load.Exchange;
-import org.kvorum.bench.load.Wire;
-import org.kvorum.bench.load.WireReader;
 
 /** A read of all keys with a prefix. It checks that it gets as many keys as the server has counted. Used once. */
-final class Listing {
+public final class Listing {
 
-    static final int PAGE_KEYS = 500;
+    private static final int PAGE_KEYS = 500;
 
     private final Link link;
     private final byte[] end;
@@ -24,30 +22,30 @@ final class Listing {
     private long count;
     private boolean more;
 
-    Listing(Link link, String prefix) {
+    public Listing(Link link, String prefix) {
         this.link = link;
         this.from = prefix.getBytes(StandardCharsets.US_ASCII);
         this.end = end(prefix);
     }
 
     /** Returns the end of the interval of a prefix. */
-    static byte[] end(String prefix) {
+    public static byte[] end(String prefix) {
         byte[] end = prefix.getBytes(StandardCharsets.US_ASCII);
         end[end.length - 1]++;
         return end;
     }
 
     /** Returns the revision at which the keys were read. */
-    long revision() {
+    public long revision() {
         return revision;
     }
 
     /** Returns the number of keys that were received. */
-    long keys() {
+    public long keys() {
         return keys;
     }
 
-    CompletableFuture<Listing> byStream() {
+    public CompletableFuture<Listing> byStream() {
         return Exchange.start(link, Method.RANGE_STREAM, this::write, response -> {
                     if (response.find(1)) { // range_response
                         read(response.enter(response));
@@ -56,15 +54,31 @@ final class Listing {
                 .thenApply(done -> checked(count));
     }
 
-    CompletableFuture<Listing> keysOnly() {
+    public CompletableFuture<Listing> whole() {
+        return range(3, 0).thenApply(done -> checked(count)); // no limit
+    }
+
+    /** Returns the number of keys that the member has without asking the leader, as soon as it serves. */
+    public CompletableFuture<Long> localCount() {
+        Payload request = out -> {
+            write(out);
+            Wire.number(out, 7, 1); // serializable
+            Wire.number(out, 9, 1); // count_only
+        };
+        var local = new AtomicLong();
+        return Exchange.untilOk(link, Method.RANGE, request, response -> local.set(response.findNumber(4)))
+                .thenApply(_ -> local.get());
+    }
+
+    public CompletableFuture<Listing> keysOnly() {
         return range(8, 1).thenApply(done -> checked(count)); // keys_only
     }
 
-    CompletableFuture<Listing> byPages() {
+    public CompletableFuture<Listing> byPages() {
         return nextPage().thenCompose(first -> otherPages(count));
     }
 
-    CompletableFuture<Void> nextPage() {
+    private CompletableFuture<Void> nextPage() {
         return range(3, PAGE_KEYS); // limit
     }
 
@@ -93,7 +107,8 @@ final class Listing {
         more = false;
         while (response.next()) {
             switch (response.field()) {
-                case 1 -> revision = revision == 0 ? Txns.revision(response) : revision;
+                case 1 ->
+                    revision = revision == 0 ? new WireReader().enter(response).findNumber(3) : revision;
                 case 2 -> {
                     keys++;
                     last.enter(response);
