@@ -18,8 +18,13 @@ public interface LargeMessage {
     /** Returns the total length of the parts in bytes. */
     long length();
 
-    /** Returns the length in bytes of the longest part, which {@link #read} cannot split. */
+    /** Returns the length in bytes of the longest part. */
     long partBytesMax();
+
+    /** Returns whether {@link #read} splits a part that does not fit into an empty buffer, at the cost of time. */
+    default boolean splitsParts() {
+        return false;
+    }
 
     /** Returns approximately how much memory the message uses until it is released. */
     default long heldBytes() {

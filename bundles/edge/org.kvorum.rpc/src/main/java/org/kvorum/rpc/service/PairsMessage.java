@@ -27,10 +27,11 @@ final class PairsMessage implements LargeMessage {
     private long length;
     private long partBytesMax;
 
-    /** The segment that {@link #read} continues with, and the pair in it. */
+    /** The segment that {@link #read} continues with, the pair in it, and the byte in a part that is split. */
     private int nextSegment;
 
     private int nextPair;
+    private int nextByte;
 
     /** A part of the message: either bytes, or a repeated field with pairs. */
     private sealed interface Segment {
@@ -41,6 +42,13 @@ final class PairsMessage implements LargeMessage {
             int size(int index) {
                 int length = pairs.length(index);
                 return 1 + WireWriter.varintSize(length) + length;
+            }
+
+            Bytes head(int index) {
+                return new WireWriter(TAG_AND_LENGTH)
+                        .rawVarint((long) field << 3 | 2)
+                        .rawVarint(pairs.length(index))
+                        .toBytes();
             }
 
             /** Appends the pairs from an index on, as many as fit. Returns the index of the next one. */
@@ -138,21 +146,52 @@ final class PairsMessage implements LargeMessage {
     }
 
     @Override
+    public boolean splitsParts() {
+        return true;
+    }
+
+    @Override
     public void read(ByteBuffer target) {
+        int start = target.position();
         for (; nextSegment < segments.size(); nextSegment++, nextPair = 0) {
             if (segments.get(nextSegment) instanceof Segment.Pairs stored) {
-                nextPair = stored.read(nextPair, target);
-                if (nextPair < stored.pairs().size()) {
+                if (!read(stored, target, start)) {
                     return;
                 }
             } else {
                 var bytes = ((Segment.Whole) segments.get(nextSegment)).bytes();
-                if (target.remaining() < bytes.length()) {
+                if ((start < target.position() && target.remaining() < bytes.length()) || !copy(target, bytes)) {
                     return;
                 }
-                target.put(Backing.array(bytes), Backing.offset(bytes), bytes.length());
             }
         }
+    }
+
+    /** Appends whole pairs. One that does not fit into the empty buffer is split. Returns whether all are read. */
+    private boolean read(Segment.Pairs stored, ByteBuffer target, int start) {
+        if (nextPair < stored.pairs().size()
+                && (0 < nextByte || (start == target.position() && target.remaining() < stored.size(nextPair)))) {
+            if (!copy(target, stored.head(nextPair), stored.pairs().get(nextPair))) {
+                return false;
+            }
+            nextPair++;
+        }
+        nextPair = stored.read(nextPair, target);
+        return nextPair == stored.pairs().size();
+    }
+
+    /** Appends as much of a part as fits, after what earlier calls have appended. Returns whether it is complete. */
+    private boolean copy(ByteBuffer target, Bytes... part) {
+        int before = 0;
+        for (var bytes : part) {
+            int from = Math.clamp(nextByte - before, 0, bytes.length());
+            int count = Math.min(bytes.length() - from, target.remaining());
+            target.put(Backing.array(bytes), Backing.offset(bytes) + from, count);
+            nextByte += count;
+            before += bytes.length();
+        }
+        nextByte = nextByte == before ? 0 : nextByte;
+        return nextByte == 0;
     }
 
     @Override

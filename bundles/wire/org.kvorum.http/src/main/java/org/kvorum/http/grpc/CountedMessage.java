@@ -23,6 +23,11 @@ record CountedMessage(LargeMessage message, ClientCall call, Runnable free) impl
     }
 
     @Override
+    public boolean splitsParts() {
+        return message.splitsParts();
+    }
+
+    @Override
     public void read(ByteBuffer target) {
         message.read(target);
     }

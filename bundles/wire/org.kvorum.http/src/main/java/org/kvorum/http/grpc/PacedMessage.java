@@ -24,6 +24,9 @@ public final class PacedMessage {
     /** The length of a piece while memory is short. With its frames, it fits into a network buffer of 64 KiB. */
     public static final int SHORT_PIECE_BYTES = 62 * 1024;
 
+    /** A part that is split is read again for each piece, so it has at most this many. */
+    private static final int PIECES_PER_PART_MAX = 16;
+
     /** The call ends if its client does not read for this long, because the message keeps its revision alive. */
     private static final long READ_TIMEOUT_SECONDS = 60;
 
@@ -38,6 +41,7 @@ public final class PacedMessage {
     private final AtomicReference<CompletableFuture<Boolean>> pause = new AtomicReference<>(new CompletableFuture<>());
 
     private long remaining;
+    private boolean splitsParts;
 
     /** The encoding of a protocol. */
     @ConsumerType
@@ -95,6 +99,12 @@ public final class PacedMessage {
         advance();
     }
 
+    /** Like {@link #start}, for a writer that needs no whole fields. While memory is short, long ones are split. */
+    public void startSplitting() {
+        splitsParts = message.splitsParts();
+        advance();
+    }
+
     /**
      * Returns the action to run, on any thread, when the transport is ready again or the call is canceled. It keeps no
      * sent message alive.
@@ -132,8 +142,9 @@ public final class PacedMessage {
     private void reserve() {
         var memory = call.reservations;
         boolean plentiful = memory == null || memory.isPlentiful();
-        int bytes =
-                ResponseBuffers.pieceBytes(message, remaining, plentiful ? ResponseBuffers.BYTES : SHORT_PIECE_BYTES);
+        int bytes = splitsParts && !plentiful
+                ? (int) Math.min(remaining, Math.max(SHORT_PIECE_BYTES, message.partBytesMax() / PIECES_PER_PART_MAX))
+                : ResponseBuffers.pieceBytes(message, remaining, plentiful ? ResponseBuffers.BYTES : SHORT_PIECE_BYTES);
         var reserved =
                 memory == null ? CompletableFuture.<Runnable>completedFuture(() -> {}) : memory.reserveOutput(bytes);
         boolean waits = !reserved.isDone();

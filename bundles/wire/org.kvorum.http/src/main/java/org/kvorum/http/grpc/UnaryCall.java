@@ -134,7 +134,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply {
                 });
         paced = pieces.wakeUp();
         onCancel(paced);
-        pieces.start();
+        pieces.startSplitting();
     }
 
     private void sendWhole(LargeMessage response) {
