@@ -83,9 +83,6 @@ public final class QuotaOverflow {
      * if the member cannot catch up.
      */
     public CompletableFuture<Void> beforeRefusing(long cost) {
-        if (!quota.heap().isNearLimit()) {
-            return CompletableFuture.completedFuture(null);
-        }
         var decided = runtime.lifecycle().track(freeSpace(cost).copy());
         var timer = loop.schedule(
                 runtime.options().requestTimeout(),
