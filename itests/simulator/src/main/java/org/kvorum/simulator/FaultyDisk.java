@@ -60,8 +60,8 @@ final class FaultyDisk {
         this.syncNanos = run.scenario.get(Scenario.SYNC_TIME).toNanos();
         disk.setCapacity(DISK_BYTES);
         disk.setHook((step, path) -> {
-            if (step == DiskStep.READ && simulation.inLoop(Machine.RAFT_LOOP)) {
-                run.violation("Raft loop", World.stack(new AssertionError(name + " reads " + path)));
+            if (simulation.inLoop(Machine.RAFT_LOOP)) {
+                run.violation("Raft loop", World.stack(new AssertionError(name + " waits for " + step + " " + path)));
             }
             beforeStep(step, path);
         });

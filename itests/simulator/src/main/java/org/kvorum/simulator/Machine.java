@@ -41,6 +41,7 @@ import org.kvorum.auth.SimpleTokenProvider;
 import org.kvorum.backup.Backups;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cluster.BackendMembershipFactory;
+import org.kvorum.command.PutRequest;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.config.CommandLineAction;
 import org.kvorum.config.HostSystem;
@@ -79,7 +80,8 @@ final class Machine {
 
     /** The methods of the store that never read the disk. */
     private static final Set<String> IN_MEMORY =
-            Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "batchBytes", "usage");
+            Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "batchBytes", "usage",
+            "publish", "unpublishedBytes", "isCompactingIndex", "writtenRevision");
 
     private static final int SPARE = 250;
     private static final long SMALL_CACHE_BYTES = 64 << 10;
@@ -759,7 +761,12 @@ final class Machine {
     /** A read may wait for the disk, even if a cache has its result in this run. */
     private KvStoreFactory offTheRaftLoop(KvStoreFactory stores) {
         Interception.Instead checked = (method, arguments, call) -> {
-            if (run.simulation.inLoop(RAFT_LOOP) && !IN_MEMORY.contains(method)) {
+            boolean blind = method.equals("put")
+                    && arguments[0] instanceof PutRequest put
+                    && !(put.prevKv() || put.ignoreValue() || put.ignoreLease());
+            if (run.simulation.inLoop(RAFT_LOOP) && blind) {
+                run.trace.count("puts applied by the " + (run.simulation.inLoop("kvorum-wal") ? "WAL" : "Raft") + " loop");
+            } else if (run.simulation.inLoop(RAFT_LOOP) && !IN_MEMORY.contains(method)) {
                 run.violation("Raft loop", World.stack(new AssertionError(name + " reads the store: " + method)));
             }
             return call.with(arguments);

@@ -13,12 +13,21 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface EventLoop extends Executor, AutoCloseable {
-    /** Returns whether the current thread is the thread of this loop. */
+    /** Returns whether the current thread runs a task of this loop, or is its thread. */
     boolean inLoop();
 
     /** Enqueues a task. Thread-safe. Tasks submitted after {@link #close()} are dropped. */
     @Override
     void execute(Runnable task);
+
+    /**
+     * Like {@link #execute}, but if the loop is idle, the calling thread may run the task at once, which saves waking
+     * another thread. The task still runs after all earlier ones, and alone. It must be brief and must not block, and
+     * the caller must hold no monitor.
+     */
+    default void dispatch(Runnable task) {
+        execute(task);
+    }
 
     /** Enqueues a task after the delay. Thread-safe. */
     Cancellable schedule(Duration delay, Runnable task);

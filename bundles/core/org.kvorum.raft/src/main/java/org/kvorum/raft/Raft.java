@@ -262,6 +262,11 @@ public final class Raft {
         return consensus.quorum().isOnlyVoter(consensus.id());
     }
 
+    /** Returns whether this member is the only voter, and there is no learner. */
+    public boolean isSoleMember() {
+        return isSoleVoter() && consensus.membership().learners().isEmpty();
+    }
+
     /** Returns a snapshot of the whole state, for diagnostics; too slow to call after every step. */
     public RaftStatus status() {
         var log = consensus.log();

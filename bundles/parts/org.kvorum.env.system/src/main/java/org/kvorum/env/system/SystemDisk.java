@@ -196,10 +196,12 @@ final class SystemDisk implements Disk {
 
     private Optional<Path> nameOf(Object identity) {
         synchronized (locks) {
-            return names.entrySet().stream()
-                    .filter(entry -> entry.getValue().equals(identity))
-                    .map(Map.Entry::getKey)
-                    .findFirst();
+            for (var entry : names.entrySet()) {
+                if (entry.getValue().equals(identity)) {
+                    return Optional.of(entry.getKey());
+                }
+            }
+            return Optional.empty();
         }
     }
 

@@ -4,6 +4,7 @@ package org.kvorum.env.system;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.concurrent.Cancellable;
@@ -22,13 +23,18 @@ final class ThreadEventLoop implements EventLoop {
     private static final long DELAY_NANOS_MAX = Long.MAX_VALUE / 4;
 
     private final AtomicReference<@Nullable Node> tail = new AtomicReference<>();
+    /** Held while tasks are taken and run: by the thread, except while it sleeps, or by {@link #dispatch}. */
+    private final ReentrantLock turn = new ReentrantLock();
+
+    /** Owned by the thread. */
     private final TimerQueue timers = new TimerQueue();
+
     private final Ticker ticker;
     private final Consumer<Throwable> failure;
     private final Thread thread;
     private volatile boolean parked;
     private volatile boolean closing;
-    /** Owned by the loop. */
+    /** Guarded by {@link #turn}. */
     private boolean stopped;
 
     private ThreadEventLoop(String name, Ticker ticker, Consumer<Throwable> failure) {
@@ -59,13 +65,35 @@ final class ThreadEventLoop implements EventLoop {
 
     @Override
     public boolean inLoop() {
-        return Thread.currentThread() == thread;
+        return turn.isHeldByCurrentThread();
     }
 
     @Override
     public void execute(Runnable task) {
         if (!closing) {
             push(task);
+        }
+    }
+
+    @Override
+    public void dispatch(Runnable task) {
+        if (inLoop() || !turn.tryLock()) {
+            execute(task);
+            return;
+        }
+        try {
+            if (closing || tail.get() != null) {
+                execute(task);
+            } else {
+                task.run();
+            }
+        } catch (Throwable broken) {
+            stopped = true;
+            closing = true;
+            LockSupport.unpark(thread);
+            failure.accept(broken);
+        } finally {
+            turn.unlock();
         }
     }
 
@@ -99,7 +127,8 @@ final class ThreadEventLoop implements EventLoop {
     }
 
     private void onLoop(Runnable change) {
-        if (inLoop()) {
+        // Another thread must wake the loop, which sleeps until the timer that it knows.
+        if (Thread.currentThread() == thread) {
             change.run();
         } else {
             execute(change);
@@ -136,6 +165,7 @@ final class ThreadEventLoop implements EventLoop {
     }
 
     private void run() {
+        turn.lock();
         try {
             while (!stopped) {
                 runTimers();
@@ -149,6 +179,7 @@ final class ThreadEventLoop implements EventLoop {
         } finally {
             closing = true;
             tail.set(null);
+            turn.unlock();
         }
     }
 
@@ -189,6 +220,7 @@ final class ThreadEventLoop implements EventLoop {
 
     private void park() {
         parked = true;
+        turn.unlock();
         if (tail.get() == null) {
             if (timers.isEmpty()) {
                 LockSupport.park(this);
@@ -198,6 +230,7 @@ final class ThreadEventLoop implements EventLoop {
             }
         }
         parked = false;
+        turn.lock();
         // Clear a pending interrupt. It would prevent all further parking, and close the files that the thread uses.
         Thread.interrupted();
     }

@@ -7,9 +7,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kvorum.concurrent.EventLoop;
@@ -201,5 +206,91 @@ final class ThreadEventLoopTest {
             assertThat(thread.isDaemon()).isFalse();
         });
         assertThat(loop.inLoop()).isFalse();
+    }
+
+    @Test
+    void dispatchedTasksKeepTheOrderOfEachProducerAndNeverOverlap() throws InterruptedException {
+        var counts = new int[3];
+        var running = new AtomicInteger();
+        var loop = newLoop();
+        var producers = new ArrayList<Thread>();
+        for (int p = 0; p < counts.length; p++) {
+            int producer = p;
+            producers.add(Thread.ofPlatform().start(() -> {
+                var random = new SplittableRandom(producer);
+                for (int i = 0; i < 20_000; i++) {
+                    int expected = i;
+                    Runnable task = () -> {
+                        assertThat(running.incrementAndGet()).isOne();
+                        assertThat(loop.inLoop()).isTrue();
+                        assertThat(counts[producer]++).isEqualTo(expected);
+                        running.decrementAndGet();
+                    };
+                    switch (random.nextInt(20)) {
+                        case 0 -> loop.execute(task);
+                        case 1 -> {
+                            loop.dispatch(task);
+                            LockSupport.parkNanos(1);
+                        }
+                        default -> loop.dispatch(task);
+                    }
+                }
+            }));
+        }
+        for (var producer : producers) {
+            producer.join();
+        }
+        loop.close();
+
+        assertThat(failures).isEmpty();
+        assertThat(counts).containsOnly(20_000);
+    }
+
+    /** Dispatches until the loop is idle, and runs the task on this thread. */
+    private static void runHere(EventLoop loop, Runnable task) {
+        var caller = Thread.currentThread();
+        var ran = new AtomicBoolean();
+        while (!ran.get()) {
+            LockSupport.parkNanos(1_000_000);
+            loop.dispatch(() -> {
+                if (caller.equals(Thread.currentThread())) {
+                    ran.set(true);
+                    task.run();
+                }
+            });
+        }
+    }
+
+    @Test
+    void aTaskOnTheCallersThreadCanScheduleAndDoesNotNest() throws InterruptedException {
+        var loop = newLoop();
+        var steps = new LinkedBlockingQueue<String>();
+        runHere(loop, () -> {
+            loop.dispatch(() -> {
+                steps.add("next");
+            });
+            steps.add("first");
+        });
+        assertThat(List.of(steps.take(), steps.take())).containsExactly("first", "next");
+
+        runHere(loop, () -> loop.schedule(Duration.ZERO, () -> steps.add("timer")));
+        assertThat(steps.take()).isEqualTo("timer");
+        loop.close();
+    }
+
+    @Test
+    void anExceptionOnTheCallersThreadStopsTheLoop() {
+        var loop = newLoop();
+        var broken = new AssertionError("broken invariant");
+        var later = new AtomicBoolean();
+        runHere(loop, () -> {
+            loop.execute(() -> later.set(true));
+            throw broken;
+        });
+        loop.dispatch(() -> later.set(true));
+        loop.close();
+
+        assertThat(failures).containsExactly(broken);
+        assertThat(later).isFalse();
     }
 }

@@ -4,6 +4,8 @@ package org.kvorum.transport.net;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
@@ -16,7 +18,13 @@ final class SharedLoop implements EventLoop {
     private final io.netty.channel.EventLoop thread;
     private final Consumer<Throwable> failure;
     private volatile boolean closing;
-    /** Owned by the thread. */
+    /** Held while a task runs, on whichever thread. */
+    private final ReentrantLock turn = new ReentrantLock();
+
+    /** The tasks that are enqueued or running, without timers. */
+    private final AtomicInteger unfinished = new AtomicInteger();
+
+    /** Guarded by {@link #turn}. */
     private boolean stopped;
 
     SharedLoop(io.netty.channel.EventLoop thread, Consumer<Throwable> failure) {
@@ -26,7 +34,7 @@ final class SharedLoop implements EventLoop {
 
     @Override
     public boolean inLoop() {
-        return thread.inEventLoop();
+        return thread.inEventLoop() || turn.isHeldByCurrentThread();
     }
 
     @Override
@@ -34,10 +42,31 @@ final class SharedLoop implements EventLoop {
         if (closing) {
             return;
         }
+        unfinished.incrementAndGet();
         try {
-            thread.execute(() -> run(task));
+            thread.execute(() -> {
+                run(task);
+                unfinished.decrementAndGet();
+            });
         } catch (RejectedExecutionException e) {
             assert thread.isShuttingDown() : e;
+        }
+    }
+
+    @Override
+    public void dispatch(Runnable task) {
+        if (inLoop() || !turn.tryLock()) {
+            execute(task);
+            return;
+        }
+        try {
+            if (closing || 0 < unfinished.get()) {
+                execute(task);
+            } else {
+                run(task);
+            }
+        } finally {
+            turn.unlock();
         }
     }
 
@@ -56,15 +85,17 @@ final class SharedLoop implements EventLoop {
     }
 
     private void run(Runnable task) {
-        if (stopped) {
-            return;
-        }
+        turn.lock();
         try {
-            task.run();
+            if (!stopped) {
+                task.run();
+            }
         } catch (Throwable broken) {
             closing = true;
             stopped = true;
             failure.accept(broken);
+        } finally {
+            turn.unlock();
         }
     }
 
@@ -75,7 +106,7 @@ final class SharedLoop implements EventLoop {
         }
         closing = true;
         try {
-            thread.submit(() -> stopped = true).awaitUninterruptibly();
+            thread.submit(() -> run(() -> stopped = true)).awaitUninterruptibly();
         } catch (RejectedExecutionException e) {
             assert thread.isShuttingDown() : e;
         }

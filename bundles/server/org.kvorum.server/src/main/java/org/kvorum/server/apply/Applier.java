@@ -27,7 +27,9 @@ import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.command.Envelope;
+import org.kvorum.command.PutRequest;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
@@ -42,7 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies committed entries on its own loop, in order and in batches. The changes of a batch become visible together;
+ * Applies committed entries on its own loop, in order and in batches. While that loop is idle, the caller applies a
+ * lone put itself. The changes of a batch become visible together;
  * then the waiting requests are answered.
  *
  * <p>Skips entries that the store already contains: after a restart, the engine may be ahead of the log's snapshot.
@@ -55,6 +58,8 @@ public final class Applier {
 
     /** The most entries that become visible together. More would delay the responses to the first ones. */
     private static final int BATCH_MAX = 1024;
+
+    private static final int BRIEF_BYTES_MAX = 16 << 10;
 
     /** A batch also ends when its events and results need this much memory. */
     private static final long BATCH_BYTES = 4L << 20;
@@ -170,8 +175,44 @@ public final class Applier {
 
     /** Enqueues committed entries; any thread, but in order. */
     public void apply(List<Entry> committed) {
-        incoming.add(new Work(committed, null, latency.now()));
-        schedule();
+        var work = new Work(committed, null, latency.now());
+        incoming.add(work);
+        if (scheduled.get() || !isBrief(committed)) {
+            schedule();
+        } else if (scheduled.compareAndSet(false, true)) {
+            loop.dispatch(() -> applyIfNext(work));
+        }
+    }
+
+    /**
+     * Returns whether the thread of the consensus may apply the entries itself: a single small put, which reads nothing
+     * from the store. A fail point may block.
+     */
+    private boolean isBrief(List<Entry> entries) {
+        if (entries.size() != 1 || !FailPoints.NONE.equals(failPoints)) {
+            return false;
+        }
+        var entry = entries.getFirst();
+        try {
+            return entry.type() == EntryType.NORMAL
+                    && !entry.data().isEmpty()
+                    && entry.data().length() <= BRIEF_BYTES_MAX
+                    && Envelope.decode(entry.data()).command() instanceof PutRequest put
+                    && !(put.prevKv() || put.ignoreValue() || put.ignoreLease());
+        } catch (WireFormatException e) {
+            // The loop reports it, or skips the entry.
+            return false;
+        }
+    }
+
+    /** Other work may have waited for a snapshot that is installed now. */
+    @SuppressWarnings("ReferenceEquality")
+    private void applyIfNext(Work work) {
+        if (interrupted == null && incoming.peek() == work) {
+            applyAll();
+        } else {
+            loop.execute(this::applyAll);
+        }
     }
 
     /** Enqueues a snapshot, which replaces the state; any thread, but in order with the entries. */

@@ -67,6 +67,7 @@ public final class ConsensusLoop {
     private ConsensusOutput output;
 
     private volatile ConsensusView view;
+    private volatile boolean alone;
 
     private boolean stopped;
 
@@ -299,7 +300,7 @@ public final class ConsensusLoop {
 
     /** Acknowledges Readies that are durable, in order. */
     public void appended(List<Ready> readies) {
-        execute(() -> {
+        Runnable task = () -> handle(() -> {
             for (var ready : readies) {
                 writes.remove(ready);
                 acknowledge(ready);
@@ -308,6 +309,12 @@ public final class ConsensusLoop {
                 propose();
             }
         });
+        // Messages are sent by the loop's own thread, so only a member without peers gains if the caller continues.
+        if (alone) {
+            loop.dispatch(task);
+        } else {
+            loop.execute(task);
+        }
     }
 
     private void acknowledge(Ready ready) {
@@ -452,6 +459,7 @@ public final class ConsensusLoop {
                 && log.firstIndex() - 1 <= hard.commit()
                 && hard.commit() <= log.durableIndex()
                 && log.term(hard.commit()) == hard.term();
+        alone = decidesAlone && raft.isSoleMember();
         view = new ConsensusView(hard.term(), soft.leader(), soft.role(), hard.commit(), decidesAlone);
     }
 }

@@ -74,12 +74,8 @@ final class LogRetention {
      * later receives the database instead.
      */
     void dropIfAlone(long index) {
-        if (index - log.firstIndex() < LONE_ENTRIES_MAX || !raft.isSoleVoter()) {
-            return;
-        }
-        var members = raft.status().confState();
-        if (members.learners().isEmpty()) {
-            recordSnapshot(index, members, Bytes.EMPTY);
+        if (LONE_ENTRIES_MAX <= index - log.firstIndex() && raft.isSoleMember()) {
+            recordSnapshot(index, raft.status().confState(), Bytes.EMPTY);
             log.compact(index);
         }
     }

@@ -103,6 +103,11 @@ public final class Watchdog {
             }
 
             @Override
+            public void dispatch(Runnable task) {
+                other.dispatch(task);
+            }
+
+            @Override
             public Cancellable schedule(Duration delay, Runnable task) {
                 return other.schedule(delay, task);
             }

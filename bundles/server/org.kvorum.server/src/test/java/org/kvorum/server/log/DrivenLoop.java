@@ -56,8 +56,9 @@ final class DrivenLoop implements ConsensusOutput {
 
     /** Completes the writes that have begun, but not those that follow from them. */
     void completeWrites() {
-        loop.appended(List.copyOf(unwritten));
+        var written = List.copyOf(unwritten);
         unwritten.clear();
+        loop.appended(written);
         run();
     }
 

@@ -5,12 +5,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 
 /** An event loop that is run by the simulation. */
 final class SimEventLoop implements EventLoop {
+    private static final long FAST_NANOS = 500_000;
+
     private final Simulation simulation;
     private final SimEnvironment machine;
     private final String ownName;
@@ -19,6 +22,9 @@ final class SimEventLoop implements EventLoop {
     /** Tasks and timers, sorted by the earliest time at which they may run. */
     private final PriorityQueue<Job> jobs =
             new PriorityQueue<>(Comparator.comparingLong(Job::from).thenComparingLong(Job::order));
+
+    /** The loop whose task has dispatched the one that this loop runs now. */
+    private @Nullable SimEventLoop lender;
 
     private long jobsMade;
     private long busyUntil;
@@ -37,7 +43,34 @@ final class SimEventLoop implements EventLoop {
 
     @Override
     public boolean inLoop() {
-        return simulation.current() == this;
+        return simulation.isInside(loop -> loop == this);
+    }
+
+    /** Returns whether this loop matches, or one whose thread it runs on. */
+    boolean runsOn(Predicate<SimEventLoop> wanted) {
+        return wanted.test(this) || (lender != null && lender.runsOn(wanted));
+    }
+
+    /**
+     * A caller that is stalled goes on in the future, so its task cannot run now. After a fast fsync it does, as if the
+     * disk had been faster still.
+     */
+    @Override
+    public void dispatch(Runnable task) {
+        long now = simulation.nanos();
+        if (stopped
+                || inLoop()
+                || now < busyUntil
+|| now + FAST_NANOS < simulation.leavesAt()
+                || jobs.stream().anyMatch(job -> !job.timer())) {
+            execute(task);
+            return;
+        }
+        stallUntil(simulation.leavesAt());
+        lender = simulation.current();
+        run(task);
+        lender = null;
+        stall(machine.taskNanos(ownName));
     }
 
     @Override

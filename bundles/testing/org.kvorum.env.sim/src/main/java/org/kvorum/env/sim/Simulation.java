@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +120,11 @@ public final class Simulation {
 
     /** Returns whether a loop of this name is running, on any machine. */
     public boolean inLoop(String name) {
-        return current != null && current.ownName().equals(name);
+        return isInside(loop -> loop.ownName().equals(name));
+    }
+
+    boolean isInside(Predicate<SimEventLoop> wanted) {
+        return current != null && current.runsOn(wanted);
     }
 
     /** Returns when a message that is sent now arrives: after the time for which the current loop is busy. */
