@@ -25,6 +25,7 @@ final class Family<S extends Series> {
     private final String name;
     private final String help;
     private final String type;
+    private final String header;
     private final Class<S> kind;
     private final String[] labelNames;
 
@@ -40,6 +41,7 @@ final class Family<S extends Series> {
         this.name = name;
         this.help = help;
         this.type = type;
+        this.header = PrometheusWriter.family(name, help, type);
         this.kind = kind;
         this.newSeries = newSeries;
         this.labelNames = labelNames.clone();
@@ -70,12 +72,12 @@ final class Family<S extends Series> {
         show(series, labelValues);
     }
 
-    void writeTo(PrometheusWriter page) {
+    void writeTo(StringBuilder page) {
         if (shown.isEmpty()) {
             return;
         }
-        page.family(name, help, type);
-        shown.forEach((labels, each) -> page.sample(name, labels, each.sample()));
+        page.append(header);
+        shown.forEach((labels, each) -> page.append(each.lines(name, labels)));
     }
 
     /** Returns the current values of the family, or empty if it has no series. */
@@ -100,11 +102,35 @@ final class Family<S extends Series> {
     }
 
     /** A series and its labels. */
-    private record Shown(Map<String, String> labels, Series series) {
+    private static final class Shown {
+        private final Map<String, String> labels;
+        private final Series series;
+
+        /** Most series do not change between two pages. */
+        private volatile @Nullable Lines last;
+
+        Shown(Map<String, String> labels, Series series) {
+            this.labels = labels;
+            this.series = series;
+        }
+
         Sample sample() {
             return series.sample(labels);
         }
+
+        @SuppressWarnings("ReferenceEquality") // see sampleAfter
+        String lines(String name, String labelText) {
+            var lines = last;
+            var sample = lines == null ? sample() : series.sampleAfter(lines.sample);
+            if (lines == null || sample != lines.sample) {
+                lines = new Lines(sample, PrometheusWriter.sample(name, labelText, sample));
+                last = lines;
+            }
+            return lines.text;
+        }
     }
+
+    private record Lines(Sample sample, String text) {}
 
     private S create(Key key) {
         var series = newSeries.get();

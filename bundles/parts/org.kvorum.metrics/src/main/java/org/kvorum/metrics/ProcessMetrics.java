@@ -191,25 +191,26 @@ final class ProcessMetrics {
 
     /** Returns what follows a name in the line of a file that begins with it; empty if there is no such line. */
     private String rest(String file, String name) {
-        return read(file)
-                .lines()
-                .filter(line -> line.startsWith(name))
-                .findFirst()
-                .map(line -> line.substring(name.length()).trim())
-                .orElse("");
+        var text = '\n' + read(file);
+        return rest(text, text.indexOf('\n' + name), name);
+    }
+
+    /** @param at the end of the line before the name; negative if the name is missing */
+    private static String rest(String text, int at, String name) {
+        int end = text.indexOf('\n', at + 1);
+        return at < 0
+                ? ""
+                : text.substring(at + 1 + name.length(), end < 0 ? text.length() : end)
+                        .trim();
     }
 
     /** Returns a value of the network statistics. The file has the names in one line and the values in the next. */
     private double network(String name) {
-        var lines = read("net/netstat")
-                .lines()
-                .filter(line -> line.startsWith("IpExt:"))
-                .toList();
-        if (lines.size() < 2) {
-            return 0;
-        }
-        int column = List.of(lines.get(0).split(" ", -1)).indexOf(name);
-        var figures = lines.get(1).split(" ", -1);
+        var text = '\n' + read("net/netstat");
+        var group = "IpExt:";
+        int column = List.of(rest(text, text.indexOf('\n' + group), group).split(" ", -1))
+                .indexOf(name);
+        var figures = rest(text, text.lastIndexOf('\n' + group), group).split(" ", -1);
         return column < 0 || column >= figures.length ? 0 : number(figures[column]);
     }
 

@@ -3,45 +3,42 @@ package org.kvorum.metrics;
 
 import java.util.Map;
 import java.util.StringJoiner;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.metrics.Sample;
 
-/** Writes a page in Prometheus' text format, version 0.0.4. */
+/** Writes the lines of a page in Prometheus' text format, version 0.0.4. */
 final class PrometheusWriter {
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-    private final StringBuilder out = new StringBuilder();
+    private PrometheusWriter() {}
 
-    void family(String name, String help, String type) {
-        out.append("# HELP ").append(name).append(' ').append(escaped(help));
-        out.append("\n# TYPE ").append(name).append(' ').append(type).append('\n');
+    /** Returns the lines before the series of a name. */
+    static String family(String name, String help, String type) {
+        return "# HELP " + name + " " + escaped(help) + "\n# TYPE " + name + " " + type + "\n";
     }
 
-    /** Writes the lines of a series; {@code labels} is the result of {@link #labels}. */
-    void sample(String name, String labels, Sample sample) {
+    /** Returns the lines of a series; {@code labels} is the result of {@link #labels}. */
+    static String sample(String name, String labels, Sample sample) {
+        var out = new StringBuilder();
         if (sample instanceof Sample.Distribution histogram) {
             var before = labels.isEmpty() ? "" : labels + ",";
             for (var bucket : histogram.buckets()) {
-                line(name, "_bucket", before + "le=\"" + GoFloat.text(bucket.upperBound()) + "\"", (double)
+                line(out, name, "_bucket", before + "le=\"" + GoFloat.text(bucket.upperBound()) + "\"", (double)
                         bucket.count());
             }
-            line(name, "_sum", labels, histogram.sum());
-            line(name, "_count", labels, (double) histogram.count());
+            line(out, name, "_sum", labels, histogram.sum());
+            line(out, name, "_count", labels, (double) histogram.count());
         } else {
-            line(name, "", labels, ((Sample.Value) sample).value());
+            line(out, name, "", labels, ((Sample.Value) sample).value());
         }
+        return out.toString();
     }
 
-    private void line(String name, String suffix, String labels, double value) {
+    private static void line(StringBuilder out, String name, String suffix, String labels, double value) {
         out.append(name).append(suffix);
         if (!labels.isEmpty()) {
             out.append('{').append(labels).append('}');
         }
         out.append(' ').append(GoFloat.text(value)).append('\n');
-    }
-
-    Bytes toBytes() {
-        return Bytes.utf8(out.toString());
     }
 
     /** Returns the text between the braces, with the labels in the given order. */

@@ -16,6 +16,12 @@ sealed interface Series {
     /** Returns the current values. */
     Sample sample(Map<String, String> labels);
 
+    /** Returns the current values; the earlier sample itself if they have not changed. */
+    default Sample sampleAfter(Sample earlier) {
+        var now = (Sample.Value) sample(earlier.labels());
+        return Double.compare(now.value(), ((Sample.Value) earlier).value()) == 0 ? earlier : now;
+    }
+
     /** A counter. Integer steps, which are the most frequent, use a faster path. */
     final class Count implements Series, CounterSeries {
         private final LongAdder whole = new LongAdder();
@@ -90,6 +96,18 @@ sealed interface Series {
             }
             counts[bucket].increment();
             sum.add(value);
+        }
+
+        @Override
+        public Sample sampleAfter(Sample earlier) {
+            long total = 0;
+            for (var count : counts) {
+                total += count.sum();
+            }
+            var known = (Sample.Distribution) earlier;
+            return known.count() == total && Double.compare(known.sum(), sum.sum()) == 0
+                    ? earlier
+                    : sample(earlier.labels());
         }
 
         @Override

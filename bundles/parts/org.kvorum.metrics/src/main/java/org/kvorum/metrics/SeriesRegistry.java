@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.metrics.MetricsSnapshot;
 import org.kvorum.spi.metrics.MetricsSource;
 
 /** All series of a member, the page that shows them with those of the process, and snapshots of them for exporters. */
 public final class SeriesRegistry implements Metrics, Exposition, MetricsSource {
+    private static final int PAGE_CHARS = 256 << 10;
+
     private final Map<String, Family<?>> families = new ConcurrentSkipListMap<>();
     private final ProcessMetrics process;
 
@@ -83,9 +86,9 @@ public final class SeriesRegistry implements Metrics, Exposition, MetricsSource 
     @Override
     public Page page(@Nullable String accept) {
         process.show();
-        var page = new PrometheusWriter();
+        var page = new StringBuilder(PAGE_CHARS);
         families.values().forEach(family -> family.writeTo(page));
-        return new Page(PrometheusWriter.CONTENT_TYPE, page.toBytes());
+        return new Page(PrometheusWriter.CONTENT_TYPE, Bytes.utf8(page.toString()));
     }
 
     @Override

@@ -10,10 +10,13 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,39 @@ final class SeriesRegistryTest {
                         h_seconds_sum{op="put"} 9.0015
                         h_seconds_count{op="put"} 2
                         """);
+    }
+
+    @Test
+    void aLaterPageEqualsTheFirstPageOfTheSameValues() {
+        var random = new SplittableRandom(1);
+        var changes = new ArrayList<Consumer<SeriesRegistry>>();
+        for (int round = 0; round < 60; round++) {
+            var label = "l" + random.nextInt(2);
+            double value = random.nextInt(3);
+            int kind = random.nextInt(3);
+            changes.add(registry -> {
+                switch (kind) {
+                    case 0 -> registry.counter("x_total", "X.", "op").add(value, label);
+                    case 1 -> registry.gauge("x_level", "X.", "op").set(value, label);
+                    default ->
+                        registry.histogram("x_seconds", "X.", 1, 2, 2, "op").observe(value, label);
+                }
+            });
+            changes.getLast().accept(metrics);
+            var fresh = registry();
+            changes.forEach(change -> change.accept(fresh));
+
+            assertThat(ownLines(metrics)).isNotEmpty().isEqualTo(ownLines(fresh));
+        }
+    }
+
+    private static List<String> ownLines(SeriesRegistry registry) {
+        return registry.page(null)
+                .body()
+                .toStringUtf8()
+                .lines()
+                .filter(line -> line.startsWith("x_"))
+                .toList();
     }
 
     @Test
