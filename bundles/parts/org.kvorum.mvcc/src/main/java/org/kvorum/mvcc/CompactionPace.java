@@ -4,18 +4,21 @@ package org.kvorum.mvcc;
 import java.time.Duration;
 
 /**
- * Decides how long a compaction pauses between two slices. Under a high write load it takes a small share of the time,
- * but it checks at least one record for each write. On an idle member, it only pauses for the configured interval.
+ * Decides how long a compaction pauses between two slices. Under a high write load it leaves time for the writes, but
+ * it checks at least one record for each write. On an idle member, it only pauses for the configured interval.
  */
 final class CompactionPace {
     /**
      * Under a high write load, a pause is this many times as long as its slice. The engine needs about as long for the
-     * deletions as the slice to find them, so a compaction takes a tenth of one processor.
+     * deletions as the slice to find them, so a compaction of small records takes a tenth of one processor.
      */
     private static final int PAUSE_FACTOR = 20;
 
     /** Fewer writes leave most of the machine idle, and the pause gets shorter with them. */
     private static final double MANY_WRITES_PER_SECOND = 1000;
+
+    /** Half of etcd's pause. Slices of large records would otherwise hold their space much longer than there. */
+    private static final double PAUSE_NANOS_MAX = 5e6;
 
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -38,7 +41,7 @@ final class CompactionPace {
         }
         double nanosPerWrite = (double) slice.periodNanos / slice.writes;
         double load = Math.min(1, NANOS_PER_SECOND / nanosPerWrite / MANY_WRITES_PER_SECOND);
-        double wanted = slice.workNanos * load * PAUSE_FACTOR;
+        double wanted = load * Math.min(PAUSE_NANOS_MAX, (double) slice.workNanos * PAUSE_FACTOR);
         double keepingUp = nanosPerWrite * slice.records - slice.workNanos;
         var pause = Duration.ofNanos(Math.round(Math.min(wanted, keepingUp)));
         return pause.compareTo(interval) < 0 ? interval : pause;
