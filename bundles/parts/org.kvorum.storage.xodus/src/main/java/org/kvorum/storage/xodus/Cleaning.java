@@ -33,14 +33,32 @@ final class Cleaning {
 
     private @Nullable CompletableFuture<Void> running;
 
-    /** Suspends the background cleaner, and counts the garbage: the known amounts can be outdated or incomplete. */
-    Cleaning(EnvironmentImpl environment) {
+    /**
+     * Suspends the background cleaner.
+     *
+     * @param counted see {@link #whenCounted}. Otherwise the known amounts of garbage can be outdated or incomplete, so
+     *     it is counted first, which reads all records
+     */
+    Cleaning(EnvironmentImpl environment, boolean counted) {
         this.environment = environment;
         environment.suspendGC();
-        // Otherwise the count would wait until ten seconds after the store was opened.
-        environment.getEnvironmentConfig().setGcStartIn(0);
-        environment.getGC().getUtilizationProfile().computeUtilizationFromScratch();
-        running = submit(this::findWastefulFiles);
+        if (!counted) {
+            // Otherwise the count would wait until ten seconds after the store was opened.
+            environment.getEnvironmentConfig().setGcStartIn(0);
+            environment.getGC().getUtilizationProfile().computeUtilizationFromScratch();
+        }
+        running = submit(environment, this::findWastefulFiles, 0);
+    }
+
+    /**
+     * Call this when the store is opened. Completes after the count of the garbage that Xodus has scheduled then; never
+     * if there is none. From then on, each commit updates the amounts.
+     */
+    static CompletableFuture<Void> whenCounted(EnvironmentImpl environment) {
+        var config = environment.getEnvironmentConfig();
+        return config.getGcUtilizationFromScratch()
+                ? submit(environment, () -> {}, config.getGcStartIn() + 1L)
+                : new CompletableFuture<>();
     }
 
     /**
@@ -56,7 +74,7 @@ final class Cleaning {
             environment.getGC().waitForPendingGC();
             return false;
         }
-        step = step == null ? submit(this::cleanNextFile) : step;
+        step = step == null ? submit(environment, this::cleanNextFile, 0) : step;
         running = step;
         try {
             step.get(STEP_MILLIS, TimeUnit.MILLISECONDS);
@@ -73,7 +91,7 @@ final class Cleaning {
     }
 
     /** Uses the queue of timed jobs, because the count of the garbage is in that one. */
-    private CompletableFuture<Void> submit(Runnable step) {
+    private static CompletableFuture<Void> submit(EnvironmentImpl environment, Runnable step, long delayMillis) {
         var processor = environment.getGC().getCleanerJobProcessor();
         return CompletableFuture.runAsync(
                 step,
@@ -84,7 +102,7 @@ final class Cleaning {
                                 task.run();
                             }
                         },
-                        0));
+                        delayMillis));
     }
 
     private void findWastefulFiles() {

@@ -33,8 +33,9 @@ public final class XodusEngine implements StorageEngine {
 
     /**
      * The number of bytes read after a cache miss: larger pages slow down random reads, smaller ones sequential reads.
+     * Xodus also copies a value byte by byte if it spans two pages, so they are much larger than a usual value.
      */
-    private static final int CACHE_PAGE_BYTES = 8 << 10;
+    private static final int CACHE_PAGE_BYTES = 32 << 10;
 
     /**
      * The operating system caches the files as well, so a part of the allowed memory is enough. Each cache miss

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
@@ -43,6 +44,7 @@ final class XodusStore implements Store {
     private static final String PIECES = "/pieces";
 
     private final EnvironmentImpl environment;
+    private final CompletableFuture<Void> garbageCounted;
 
     /** Replaced as a whole when a bucket is created. */
     private volatile Map<Bucket, Tree> trees;
@@ -52,6 +54,7 @@ final class XodusStore implements Store {
 
     XodusStore(EnvironmentImpl environment) {
         this.environment = environment;
+        this.garbageCounted = Cleaning.whenCounted(environment);
         if (environment.getEnvironmentConfig().getLogDurableWrite()) {
             syncDirectoryForNewFiles();
         }
@@ -155,7 +158,7 @@ final class XodusStore implements Store {
     @Override
     public boolean reclaim() {
         try {
-            var running = cleaning == null ? new Cleaning(environment) : cleaning;
+            var running = cleaning == null ? new Cleaning(environment, garbageCounted.isDone()) : cleaning;
             cleaning = running;
             if (running.step()) {
                 return true;

@@ -14,6 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import jetbrains.exodus.env.EnvironmentConfig;
@@ -247,6 +249,31 @@ final class XodusEngineTest extends StorageEngineContract {
     }
 
     @Test
+    void reclaimReadsNothingIfTheGarbageIsKnownAndThereIsNone() {
+        try (var store = new XodusStore(environment())) {
+            fill(store);
+        }
+        var environment =
+                environment(config -> config.setGcUtilizationFromScratch(true).setGcStartIn(0));
+        try (var store = new XodusStore(environment)) {
+            Cleaning.whenCounted(environment).join();
+            // A file's unused end is garbage, too.
+            reclaimAll(store);
+            var reads = new AtomicInteger();
+            var log = environment.getLog();
+            Arrays.stream(log.getAllFileAddresses()).forEach(file -> log.clearFileFromLogCache(file, 0));
+            log.addReadBytesListener((_, _) -> reads.incrementAndGet());
+            reclaimAll(store);
+            assertThat(reads).hasValue(0);
+
+            fill(store);
+            fill(store);
+            reclaimAll(store);
+            assertThat(store.diskBytes()).isLessThan(1_600_000);
+        }
+    }
+
+    @Test
     void theDirectoryIsSyncedForEachNewFile(@TempDir Path other) throws IOException {
         var events = other.resolve("events.jfr");
         try (var store = new XodusStore(environment());
@@ -302,13 +329,17 @@ final class XodusEngineTest extends StorageEngineContract {
     }
 
     private EnvironmentImpl environment() {
+        return environment(UnaryOperator.identity());
+    }
+
+    private EnvironmentImpl environment(UnaryOperator<EnvironmentConfig> change) {
         var config = new EnvironmentConfig()
                 .setLogFileSize(256)
                 .setLogCachePageSize(8 << 10)
                 .setLogCacheShared(false)
                 .setLogDurableWrite(true)
                 .setGcFilesDeletionDelay(0);
-        return (EnvironmentImpl) Environments.newInstance(directory.toFile(), config);
+        return (EnvironmentImpl) Environments.newInstance(directory.toFile(), change.apply(config));
     }
 
     private void corruptionFirstFile() throws IOException {
