@@ -61,6 +61,26 @@ final class IndexHints {
         this.hintedBytes = writtenBytes - restored.readBytes();
     }
 
+    /** See {@link org.kvorum.api.kv.KvStoreFactory#saveHint}. */
+    static void saveNow(Hints hints, Backend backend, long indexBytesMax) {
+        if (!hints.isDue(backend.sizeInUseBytes())) {
+            return;
+        }
+        try (var view = backend.view();
+                var draft = hints.create(IndexHint.name(0))) {
+            var restored = Restorer.restore(view, indexBytesMax);
+            var state = new PublishedState(restored.tree().freeze(), restored.revision(), restored.compactRevision());
+            var hint = new Saving(backend, draft, state);
+            boolean more = true;
+            while (more) {
+                more = hint.addSlice();
+            }
+            var _ = backend.stamp(new IndexHint(0, state.revision(), draft.finish()).stamp());
+        } catch (IOException | StorageException e) {
+            warn(e);
+        }
+    }
+
     /**
      * Requests a new hint: the last one is useless after a compaction of a later revision, whether that is the current
      * compaction or the next.
@@ -97,7 +117,7 @@ final class IndexHints {
             return;
         }
         try {
-            var hint = running == null ? new Saving(hints.create(IndexHint.name(slot)), state) : running;
+            var hint = running == null ? new Saving(backend, hints.create(IndexHint.name(slot)), state) : running;
             running = hint;
             if (hint.addSlice()) {
                 loop.execute(() -> slice(state));
@@ -153,7 +173,8 @@ final class IndexHints {
     }
 
     /** The progress of a hint. */
-    private final class Saving {
+    private static final class Saving {
+        private final Backend backend;
         private final Hints.Draft draft;
         private final PublishedState state;
         private final WireWriter block = new WireWriter(SLICE_BYTES);
@@ -164,7 +185,8 @@ final class IndexHints {
         /** The bytes that were written to the hint, or read from the store for it. */
         private long costBytes;
 
-        Saving(Hints.Draft draft, PublishedState state) {
+        Saving(Backend backend, Hints.Draft draft, PublishedState state) {
+            this.backend = backend;
             this.draft = draft;
             this.state = state;
         }

@@ -7,6 +7,7 @@ import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
@@ -41,6 +42,11 @@ public final class MvccStoreFactory implements KvStoreFactory {
     @Override
     public KvStore open(Backend backend, KvStore.LeaseBook leases, KvOptions options, EventLoop backgroundLoop) {
         return new MvccStore(backend, leases, options, backgroundLoop, series, PAIRS_BYTES_MAX, failPoints);
+    }
+
+    @Override
+    public void saveHint(Backend backend, Hints hints, long indexBytesMax) {
+        IndexHints.saveNow(hints, backend, indexBytesMax);
     }
 
     @Override

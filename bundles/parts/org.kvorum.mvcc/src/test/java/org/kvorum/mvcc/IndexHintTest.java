@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
@@ -82,6 +83,33 @@ final class IndexHintTest {
                     List.of());
         } else {
             bench.put(Bench.putOf(key, "v".repeat(random.nextInt(300)), random.nextInt(3)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 0", "3, 1000", "4, 1000"})
+    void hintOfARestoreEqualsIndexFromRecords(long seed, long bump) {
+        var hints = backend.hints;
+        backend.hints = Hints.NONE;
+        bench = bench.reopened(1, 2);
+        var random = new SplittableRandom(seed);
+        for (int step = 0; step < 300; step++) {
+            change(random);
+        }
+        var factory = new MvccStoreFactory();
+        if (bump != 0) {
+            factory.bumpRevision(backend, bump);
+        }
+        backend.hints = hints;
+
+        factory.saveHint(backend, hints, 1);
+        assertThat(disk.files()).as("the heap is too small").isEmpty();
+        factory.saveHint(backend, hints, Long.MAX_VALUE);
+
+        var hinted = restore();
+        assertThat(hinted.readBytes()).isZero();
+        try (var view = backend.view()) {
+            assertThat(text(hinted)).isEqualTo(text(Restorer.restore(view, Long.MAX_VALUE)));
         }
     }
 

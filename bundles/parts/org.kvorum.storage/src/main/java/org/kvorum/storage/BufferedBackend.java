@@ -16,6 +16,7 @@ import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
+import org.kvorum.api.storage.Conversion;
 import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.api.storage.ScrubPass;
@@ -69,6 +70,9 @@ public final class BufferedBackend implements Backend {
     /** Set while the backend is usable, cleared while holding {@code engineLock}. */
     private volatile @Nullable StoreMigration migration;
 
+    /** Set while the store is a {@link Conversion}, which takes no commits. Protected by {@code engineLock}. */
+    private @Nullable RunningConversion conversion;
+
     /** Replaced stores that still have open views. */
     private final Set<OpenStore> retired = ConcurrentHashMap.newKeySet();
 
@@ -91,13 +95,22 @@ public final class BufferedBackend implements Backend {
         this.options = options;
         this.commitLoop = commitLoop;
         this.series = series;
-        var prepared = PreparedStore.of(new OpenStore(checked(store, durable), commitLoop));
+        var prepared = prepared(store);
+        conversion = prepared.conversion();
         this.store = prepared.store();
         found = prepared.applied();
         accounts = prepared.accounts();
         foundStamp = accounts.foundStamp();
         uncheckedKeyRecords = accounts.uncheckedKeys();
         buffers = new WriteBuffers(options, commitLoop, prepared, found, this::flush);
+    }
+
+    private PreparedStore prepared(Store opened) {
+        return PreparedStore.of(
+                new OpenStore(checked(opened, durable), commitLoop),
+                opened instanceof Conversion begun
+                        ? new RunningConversion(begun, checked(begun.target(), durable))
+                        : null);
     }
 
     private ReportingStore checked(Store opened, boolean hasFiles) {
@@ -279,7 +292,7 @@ public final class BufferedBackend implements Backend {
 
     @Override
     public Successor prepare(Store next) {
-        return PreparedStore.of(new OpenStore(checked(next, durable), commitLoop));
+        return prepared(next);
     }
 
     @Override
@@ -300,6 +313,7 @@ public final class BufferedBackend implements Backend {
             store = next.store();
             found = next.applied();
             accounts = next.accounts();
+            conversion = next.conversion();
             temporaryBytes = 0;
             last = buffers.restartWith(next, found);
         } finally {
@@ -344,6 +358,22 @@ public final class BufferedBackend implements Backend {
         }
     }
 
+    /** Continues with a store of the same content. Completes when the old one is closed. */
+    private CompletableFuture<Void> continueWith(OpenStore target, EngineView view, boolean targetDurable) {
+        var old = store;
+        retired.add(old);
+        store = target;
+        conversion = null;
+        durable = targetDurable;
+        if (old.store().reclaimsByItself()) {
+            // No defragmentation has ever reset the estimate.
+            accounts.shrink();
+        }
+        temporaryBytes = 0;
+        var last = buffers.continueWith(view, sizes());
+        return leave(old, last);
+    }
+
     private final class MigrationHost implements StoreMigration.Host {
         @Override
         public Store store() {
@@ -362,17 +392,7 @@ public final class BufferedBackend implements Backend {
 
         @Override
         public CompletableFuture<Void> use(OpenStore target, EngineView view, boolean targetDurable) {
-            var old = store;
-            retired.add(old);
-            store = target;
-            durable = targetDurable;
-            if (old.store().reclaimsByItself()) {
-                // No defragmentation has ever reset the estimate.
-                accounts.shrink();
-            }
-            temporaryBytes = 0;
-            var last = buffers.continueWith(view, sizes());
-            return leave(old, last);
+            return continueWith(target, view, targetDurable);
         }
 
         @Override
@@ -425,21 +445,57 @@ public final class BufferedBackend implements Backend {
     }
 
     private void flush() {
+        if (flushStep()) {
+            commitLoop.execute(this::flush);
+        }
+    }
+
+    /** Writes the flushing buffer, or a piece of the conversion before it. Returns whether to call it again. */
+    private boolean flushStep() {
         engineLock.lock();
         try {
             var buffer = buffers.state().flushing();
-            if (buffer != null && buffers.isUsable()) {
-                flush(buffer);
+            if (buffer == null || !buffers.isUsable()) {
+                return false;
             }
+            if (conversion != null) {
+                convertPiece(conversion);
+                return true;
+            }
+            flush(buffer);
+            return false;
         } finally {
             engineLock.unlock();
         }
     }
 
+    private void convertPiece(RunningConversion running) {
+        try {
+            if (running.copyPiece(buffers.state().engine().view())) {
+                var target = new OpenStore(running.target(), commitLoop);
+                var view = new EngineView(target);
+                running.finish();
+                var _ = continueWith(target, view, durable);
+            }
+        } catch (RuntimeException e) {
+            throw fail(e, "");
+        } catch (Error e) {
+            fail(e, "");
+            throw e;
+        }
+    }
+
     private void flushRest() {
-        flush();
+        flushFully();
         buffers.sealRest();
-        flush();
+        flushFully();
+    }
+
+    private void flushFully() {
+        boolean more = true;
+        while (more) {
+            more = flushStep();
+        }
     }
 
     private void flush(Buffer buffer) {

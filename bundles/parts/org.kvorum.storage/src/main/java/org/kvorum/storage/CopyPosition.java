@@ -34,6 +34,7 @@ final class CopyPosition {
     private static final Map<Bucket, Integer> PLACES = places();
 
     private final int recordsMax;
+    private final int bytesMax;
     private int place;
     /** The last copied key of the current bucket. */
     private @Nullable Bytes lastKey;
@@ -42,9 +43,11 @@ final class CopyPosition {
      * Creates the position before all records.
      *
      * @param recordsMax the maximum number of records in a piece
+     * @param bytesMax a piece ends with the record that reaches this size
      */
-    CopyPosition(int recordsMax) {
-        this.recordsMax = Math.min(recordsMax, CHUNK_RECORDS_MAX);
+    CopyPosition(int recordsMax, int bytesMax) {
+        this.recordsMax = recordsMax;
+        this.bytesMax = bytesMax;
     }
 
     private static List<Bucket> order() {
@@ -121,7 +124,7 @@ final class CopyPosition {
         private long bytes;
 
         boolean hasSpace() {
-            return batch.size() < recordsMax && bytes < CHUNK_BYTES_MAX;
+            return batch.size() < recordsMax && bytes < bytesMax;
         }
 
         void add(Bucket bucket, Bytes key, Bytes value) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.spi.storage.StoreView;
 
@@ -9,18 +10,21 @@ final class PreparedStore implements Backend.Successor {
     private final OpenStore store;
     private final EngineView view;
     private final SizeEstimate accounts;
+    private final @Nullable RunningConversion conversion;
     private boolean taken;
 
-    private PreparedStore(OpenStore store, EngineView view, SizeEstimate accounts) {
+    private PreparedStore(
+            OpenStore store, EngineView view, SizeEstimate accounts, @Nullable RunningConversion conversion) {
+        this.conversion = conversion;
         this.store = store;
         this.view = view;
         this.accounts = accounts;
     }
 
     /** Prepares the store; closes it if it cannot be read. */
-    static PreparedStore of(OpenStore store) {
+    static PreparedStore of(OpenStore store, @Nullable RunningConversion conversion) {
         try {
-            return counted(store, new EngineView(store));
+            return counted(store, new EngineView(store), conversion);
         } catch (RuntimeException | Error e) {
             try {
                 store.closeNow();
@@ -31,9 +35,9 @@ final class PreparedStore implements Backend.Successor {
         }
     }
 
-    private static PreparedStore counted(OpenStore store, EngineView view) {
+    private static PreparedStore counted(OpenStore store, EngineView view, @Nullable RunningConversion conversion) {
         try {
-            return new PreparedStore(store, view, SizeEstimate.open(store.store(), view.view()));
+            return new PreparedStore(store, view, SizeEstimate.open(store.store(), view.view()), conversion);
         } catch (RuntimeException | Error e) {
             view.release();
             throw e;
@@ -50,6 +54,11 @@ final class PreparedStore implements Backend.Successor {
 
     SizeEstimate accounts() {
         return accounts;
+    }
+
+    @Nullable
+    RunningConversion conversion() {
+        return conversion;
     }
 
     AppliedPosition applied() {

@@ -48,7 +48,7 @@ final class SizeEstimate {
     private Sizes sizes = new Sizes(0, 0, 0);
     private long index;
 
-    /** Whether the counters were counted from the records, and no other software can have written since. */
+    /** Whether the counters were counted from the records, and no other software has written since. */
     private boolean exact;
 
     private Bytes foundStamp = Bytes.EMPTY;
@@ -90,7 +90,8 @@ final class SizeEstimate {
         accounts.index = AppliedPosition.read(view).index();
         var stored = Objects.requireNonNullElse(view.get(BUCKET, ALLOCATED), Bytes.EMPTY);
         boolean current = stored.length() >= 2 * Long.BYTES && stored.longAt(Long.BYTES) == accounts.index;
-        boolean binding = !shared && stored.length() > 2 * Long.BYTES;
+        boolean marked = stored.length() > 2 * Long.BYTES;
+        boolean binding = marked && !shared;
         if (binding && !current) {
             throw new CorruptStoreException("the store has the consistent index " + accounts.index + ", but "
                     + stored.longAt(Long.BYTES) + " was written last");
@@ -116,7 +117,7 @@ final class SizeEstimate {
                 accounts.count(bucket, known.orElseGet(() -> measure(bucket, view)), view, binding);
             }
         }
-        accounts.exact = binding || (counted && !shared);
+        accounts.exact = binding || counted || (marked && store.isComplete());
         if (stamp != null) {
             accounts.stampIsStale = !current || !(binding || store.isComplete());
             accounts.foundStamp = accounts.stampIsStale ? Bytes.EMPTY : stamp.compact();

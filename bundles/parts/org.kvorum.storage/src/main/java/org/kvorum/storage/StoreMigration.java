@@ -76,7 +76,8 @@ final class StoreMigration implements Backend.Migration {
         this.durable = durable;
         this.engineLock = engineLock;
         this.loop = loop;
-        this.position = new CopyPosition(chunkRecordsMax);
+        this.position = new CopyPosition(
+                Math.min(chunkRecordsMax, CopyPosition.CHUNK_RECORDS_MAX), CopyPosition.CHUNK_BYTES_MAX);
         this.expectedBytes = expectedBytes;
         this.host = host;
     }

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,8 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.RecordVisitor;
 import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.SnapshotContent;
 import org.kvorum.command.CompactionRequest;
@@ -133,6 +136,13 @@ class ScrubTest {
         @Override
         public Store open(Disk disk, Path file, long cacheBytesMax, Hints hints) throws IOException {
             return format.open(disk, file, cacheBytesMax, hints);
+        }
+
+        @Override
+        public DatabaseStore openForReading(
+                Disk disk, Path file, DatabaseEngine.@Nullable Findings findings, long cacheBytesMax, Hints hints)
+                throws IOException {
+            return format.openForReading(disk, file, findings, cacheBytesMax, hints);
         }
 
         @Override

@@ -34,6 +34,7 @@ import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
@@ -322,6 +323,11 @@ final class StoppingTest {
                 @Override
                 public KvStore open(Backend backend, KvStore.LeaseBook leases, KvOptions options, EventLoop loop) {
                     throw new AssertionError("broken");
+                }
+
+                @Override
+                public void saveHint(Backend backend, Hints hints, long indexBytesMax) {
+                    throw new UnsupportedOperationException();
                 }
 
                 @Override

@@ -3,6 +3,7 @@ package org.kvorum.api.kv;
 
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
@@ -30,6 +31,12 @@ public interface KvStoreFactory {
      * @throws IllegalArgumentException if the amount is not positive, or the revision would overflow
      */
     void bumpRevision(Backend backend, long amount);
+
+    /**
+     * Saves the index of a backend on which no store is open as a hint, if one is due. Reads all records. If the index
+     * needs more than the given heap, or the hint cannot be written, the next start is only slower.
+     */
+    void saveHint(Backend backend, Hints hints, long indexBytesMax);
 
     /** Returns the revision in a backend, without building the index. */
     long revision(Backend backend);

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.api.storage.DatabaseView;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.SnapshotContent;
@@ -82,4 +84,14 @@ public interface SnapshotFormat {
      * @throws IOException if it is missing or locked, or cannot be read
      */
     Store open(Disk disk, Path file, long cacheBytesMax, Hints hints) throws IOException;
+
+    /**
+     * Like {@link #open}, for a caller that only reads. Pages that the findings or the hints cover are checked only
+     * when they are read.
+     *
+     * @param findings see {@link DatabaseEngine#adopt}
+     */
+    DatabaseStore openForReading(
+            Disk disk, Path file, DatabaseEngine.@Nullable Findings findings, long cacheBytesMax, Hints hints)
+            throws IOException;
 }

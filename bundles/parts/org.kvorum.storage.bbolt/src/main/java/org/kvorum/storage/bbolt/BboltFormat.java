@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.RecordVisitor;
 import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.api.storage.DatabaseView;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.SnapshotContent;
@@ -83,10 +86,18 @@ public final class BboltFormat implements SnapshotFormat {
 
     @Override
     public Store open(Disk disk, Path file, long cacheBytesMax, Hints hints) throws IOException {
+        return openForReading(disk, file, null, cacheBytesMax, hints.unread());
+    }
+
+    @Override
+    public DatabaseStore openForReading(
+            Disk disk, Path file, DatabaseEngine.@Nullable Findings findings, long cacheBytesMax, Hints hints)
+            throws IOException {
         if (!disk.exists(file)) {
             throw new NoSuchFileException(file.toString());
         }
         var options = new StoreOptions(file, cacheBytesMax, false);
-        return BboltEngine.openLocked(disk, disk.lockDatabase(file, false), file, file, null, options, hints.unread());
+        var checked = findings instanceof CheckedFile known ? known : null;
+        return BboltEngine.openLocked(disk, disk.lockDatabase(file, false), file, file, checked, options, hints);
     }
 }

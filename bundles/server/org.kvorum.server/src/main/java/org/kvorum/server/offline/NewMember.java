@@ -15,6 +15,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.bytes.Bytes;
@@ -33,11 +34,13 @@ import org.kvorum.server.state.EngineStores;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreView;
 import org.kvorum.support.SmallFiles;
 
 /** Creates the data directory of an initial member from a database, as etcdutl does. */
 final class NewMember {
+    private static final int HINTED_RECORD_BYTES_MIN = 1024;
     private final MemberParts parts;
     private final Disk disk;
     private final ServerSettings options;
@@ -97,12 +100,12 @@ final class NewMember {
         var dropped = new ArrayList<String>();
         Snapshot snapshot;
         OfflineTools.RestoredCluster restored;
-        // With the page hint file, the first start need not check the database again before it reads the keys.
+        // With the hint files, the first start need not read the database again.
         disk.createDirectories(options.ownDirectory());
-        try (var backend = LogReplay.openBackend(
-                parts,
-                Offline.openStore(parts, database, parts.hints().apply(disk, options.ownDirectory())),
-                new InlineLoop())) {
+        var hints = parts.hints().apply(disk, options.ownDirectory());
+        var store = Offline.openStore(parts, database, hints);
+        boolean largeValues = hasLargeValues(store);
+        try (var backend = LogReplay.openBackend(parts, store, new InlineLoop())) {
             long revision = parts.stores().revision(backend);
             long amount = bump.applyAsLong(revision);
             restored = new OfflineTools.RestoredCluster(
@@ -116,6 +119,9 @@ final class NewMember {
                     history == null ? List.of() : history.pendingReplacements,
                     bootstrap.hardState(),
                     amount);
+            if (largeValues) {
+                parts.stores().saveHint(backend, hints, LogReplay.freeHeapBytes(parts));
+            }
         } catch (StorageException | IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -139,6 +145,14 @@ final class NewMember {
         EngineStores.deleteRecursively(disk, making);
         disk.syncDirectory(log);
         return new Result(restored, dropped);
+    }
+
+    /** With small values, an index hint would cost the restore more time than it saves the first start. */
+    private static boolean hasLargeValues(Store store) {
+        return store instanceof DatabaseStore database
+                && database.keysSize()
+                        .filter(keys -> keys.records() * HINTED_RECORD_BYTES_MIN <= keys.bytes())
+                        .isPresent();
     }
 
     /** Gives the database the new members and the position in the new log. Returns the snapshot for that position. */

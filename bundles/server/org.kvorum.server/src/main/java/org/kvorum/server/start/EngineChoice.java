@@ -5,7 +5,6 @@ import java.io.IOException;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.storage.Hints;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.ConsistentIndex;
 import org.kvorum.server.state.EngineRecord;
@@ -63,7 +62,12 @@ final class EngineChoice {
         }
         long index;
         try (var store = parts.databases()
-                .open(disk, database, parts.environment().memory().part(Share.RECORD_CACHE), Hints.NONE)) {
+                .openForReading(
+                        disk,
+                        database,
+                        null,
+                        parts.environment().memory().part(Share.RECORD_CACHE),
+                        parts.hints().apply(disk, options.ownDirectory()))) {
             index = ConsistentIndex.of(store).index();
         }
         // Otherwise an etcd has run on it.

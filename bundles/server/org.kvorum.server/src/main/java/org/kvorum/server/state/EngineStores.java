@@ -12,8 +12,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.Conversion;
 import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.api.storage.Hints;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.StorageException;
 import org.kvorum.spi.storage.Store;
@@ -38,6 +42,8 @@ import org.kvorum.text.ErrorText;
 public final class EngineStores {
     /** The name of the file in which an engine for the database of etcd keeps a store. */
     private static final String DATABASE = "db";
+
+    private static final int CONVERSION_CACHE_DIVISOR = 8;
 
     private final Disk disk;
     private final StorageEngine engine;
@@ -146,6 +152,39 @@ public final class EngineStores {
                                 hints.unread()),
                         String.valueOf(received.getFileName())))
                 : Optional.empty();
+    }
+
+    /**
+     * Returns a store that reads a received database until the backend has copied it to a new store for the index.
+     * Empty if the file cannot be used as it is.
+     */
+    Optional<Named> convert(
+            SnapshotFormat format, Path received, DatabaseEngine.@Nullable Findings findings, ConsistentIndex at)
+            throws IOException {
+        if (!engine.durable()) {
+            return Optional.empty();
+        }
+        // Its cache is small, because the old store and the new one are open too.
+        var database = format.openForReading(disk, received, findings, cacheBytesMax / CONVERSION_CACHE_DIVISOR, hints);
+        Named conversion = null;
+        try {
+            if (at.equals(ConsistentIndex.of(database)) && (database.isComplete() || hasNoCounters(database))) {
+                conversion = new Named(new Conversion(database, create(at.index())), name(at.index()));
+            }
+            return Optional.ofNullable(conversion);
+        } finally {
+            if (conversion == null) {
+                database.close();
+            }
+        }
+    }
+
+    /** An etcd leaves the counters of a backend in its file, but does not update them. */
+    private static boolean hasNoCounters(Store database) {
+        try (var view = database.view();
+                var cursor = view.cursor(Bucket.LOCAL, Bytes.EMPTY, Bytes.EMPTY)) {
+            return !cursor.next();
+        }
     }
 
     /**

@@ -87,8 +87,8 @@ public final class ReceivedDatabases {
 
     /**
      * Makes a store of the file for a log index: the engine adopts the file if it can, otherwise a new store is filled.
-     * The data is on disk when this returns, if the engine is durable. Pass the name to {@link EngineStores#takeOver}
-     * or {@link EngineStores#keepOnly} before the state changes.
+     * The file is needed until the first commit of the backend, if the engine is durable. Pass the name to
+     * {@link EngineStores#takeOver} or {@link EngineStores#keepOnly} before the state changes.
      */
     EngineStores.Named load(ConsistentIndex at) throws IOException {
         var path = path(at.index());
@@ -99,8 +99,16 @@ public final class ReceivedDatabases {
         LOG.atInfo().addKeyValue("path", path.toString()).log("applying snapshot: reading the received database");
         var stores = engineStores.get();
         var check = lastCheck.getAndSet(null);
-        var adopted = stores.adopt(path, check != null && check.index == at.index() ? check.findings : null);
+        var findings = check != null && check.index == at.index() ? check.findings : null;
+        var adopted = stores.adopt(path, findings);
         if (adopted.isEmpty()) {
+            var conversion = stores.convert(format, path, findings, at);
+            if (conversion.isPresent()) {
+                LOG.atInfo()
+                        .addKeyValue("path", path.toString())
+                        .log("using the received database until it is copied to the storage engine");
+                return conversion.get();
+            }
             return new EngineStores.Named(fill(stores, at, path), stores.name(at.index()));
         }
         var store = adopted.get().store();

@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the state of the state machine with a received database.
  *
- * <p>The log already contains the snapshot record. The new store is adopted or filled while the old one is still open,
- * and then replaces it in one step. After a crash before that, the next start repeats this with the same file.
+ * <p>The log already contains the snapshot record. The new store is prepared while the old one is still open, and then
+ * replaces it in one step. After a crash before the new store is complete, the next start repeats this with the same
+ * file.
  */
 public final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
@@ -110,7 +111,9 @@ public final class SnapshotInstaller {
         return loaded.store();
     }
 
-    /** Closes a new store that is not in use yet. Call after the apply loop has stopped. The next start finds it. */
+    /**
+     * Closes a new store that is not in use yet. Call after the apply loop has stopped. The next start loads it again.
+     */
     public void close() {
         Backend.Successor lost;
         synchronized (this) {
@@ -138,22 +141,22 @@ public final class SnapshotInstaller {
             state.auth().restore();
             accessChanged.run();
             state.lessor().restore();
-            var _ = closed.thenRun(() -> {
-                loops.blocking().execute(() -> cleanUp(snapshot));
-                gone.complete(null);
-            });
+            var _ = closed.thenRun(() -> gone.complete(null));
         });
         state.membership().restore();
         state.membership().restoreLegacy(snapshot.data());
         state.alarms().restore();
         // The membership was just written without a log entry: assign these writes to the snapshot's index.
         state.backend().applied(snapshot.index(), snapshot.term());
+        // Until this commit, the new store may still be filled from the received file.
+        var cleaning = gone.runAfterBoth(
+                state.backend().commit(), () -> loops.blocking().execute(() -> cleanUp(snapshot)));
         LOG.atInfo()
                 .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
                 .addKeyValue("revision", state.store().revision())
                 .log("applied snapshot");
         inProgress.set(0);
-        installed.accept(gone);
+        installed.accept(CompletableFuture.allOf(gone, cleaning.exceptionally(_ -> null)));
     }
 
     /**

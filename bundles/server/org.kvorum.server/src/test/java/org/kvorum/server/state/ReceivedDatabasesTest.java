@@ -16,7 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.BucketSize;
+import org.kvorum.api.storage.Conversion;
 import org.kvorum.api.storage.DatabaseStore;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.bytes.Bytes;
@@ -26,10 +28,12 @@ import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.spi.storage.WriteBatch;
+import org.kvorum.storage.BufferedBackend;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
+import org.kvorum.storage.xodus.XodusEngine;
 
-/** The adoption of a received database by the engine bbolt. */
+/** The adoption of a received database by the engine bbolt, and its conversion for other engines. */
 class ReceivedDatabasesTest {
     private static final ConsistentIndex AT = new ConsistentIndex(20, 3);
     private static final Bytes KEY = Bytes.utf8("key");
@@ -137,6 +141,55 @@ class ReceivedDatabasesTest {
         try (var store = stores.openNewest().store()) {
             assertThat(ConsistentIndex.of(store)).isEqualTo(AT);
         }
+    }
+
+    @Test
+    void anotherEngineServesTheFileAtOnceAndStartsAgainAfterACrash() throws IOException {
+        var file = receive(AT, new WriteBatch().put(Bucket.KEY, Bytes.utf8("large"), Bytes.wrap(new byte[10_000])));
+        var content = Files.readAllBytes(file);
+        try (var store = receivedByXodus().load(AT).store()) {
+            assertThat(store).isInstanceOf(Conversion.class);
+            assertThat(get(store, Bucket.KEY)).isEqualTo(VALUE);
+        }
+        try (var store = xodus().openNewest().store()) {
+            assertThat(ConsistentIndex.of(store).index()).isZero();
+        }
+
+        var loop = new SystemEnvironment().newEventLoop("commit", _ -> {});
+        try (var backend =
+                new BufferedBackend(receivedByXodus().load(AT).store(), true, BackendOptions.DEFAULT, loop)) {
+            backend.put(Bucket.LEASE, KEY, VALUE);
+            backend.applied(21, 3);
+        }
+        // This also compares the records with the counters, which were taken from the pages of the file.
+        try (var backend = new BufferedBackend(xodus().openNewest().store(), true, BackendOptions.DEFAULT, loop)) {
+            assertThat(backend.consistentIndex()).isEqualTo(21);
+            assertThat(backend.get(Bucket.KEY, KEY)).isEqualTo(VALUE);
+            assertThat(backend.get(Bucket.LEASE, KEY)).isEqualTo(VALUE);
+        }
+        loop.close();
+        assertThat(file).hasBinaryContent(content);
+    }
+
+    @Test
+    void anotherEngineIsFilledFirstIfTheFileHasAnEarlierIndex() throws IOException {
+        receive(new ConsistentIndex(18, 2), new WriteBatch().put(Bucket.LOCAL, KEY, VALUE));
+
+        try (var store = receivedByXodus().load(AT).store()) {
+            assertThat(store).isNotInstanceOf(Conversion.class);
+            assertThat(ConsistentIndex.of(store)).isEqualTo(AT);
+            assertThat(get(store, Bucket.LOCAL)).isNull();
+            assertThat(get(store, Bucket.KEY)).isEqualTo(VALUE);
+        }
+    }
+
+    private EngineStores xodus() {
+        return new EngineStores(disk, new XodusEngine(), member.resolve("kvorum"), 8 << 20, 1 << 20, false, Hints.NONE);
+    }
+
+    private ReceivedDatabases receivedByXodus() throws IOException {
+        Files.createDirectories(member.resolve("kvorum"));
+        return new ReceivedDatabases(disk, member.resolve("snap"), new BboltFormat(), this::xodus);
     }
 
     private EngineStores stores() {

@@ -214,11 +214,10 @@ class SnapshotInstallerTest {
             state.write(1, 10);
         }
         receive(20, 0);
-        files(new XodusEngine())
-                .received()
-                .load(new ConsistentIndex(20, 1))
-                .store()
-                .close();
+        var loaded = files(new XodusEngine()).received().load(new ConsistentIndex(20, 1));
+        try (var backend = new BufferedBackend(loaded.store(), true, BackendOptions.DEFAULT, commitLoop)) {
+            backend.applied(20, 1);
+        }
         assertThat(directory.resolve("xodus")).exists();
         try (var state = new State("xodus")) {
             assertThat(state.backend.consistentIndex()).isEqualTo(20);
@@ -294,8 +293,8 @@ class SnapshotInstallerTest {
         commitLoop.close();
         assertThat(engine.storesOpen()).isZero();
         assertThat(failed).isNotDone();
-        var files = files(engine);
-        try (var store = files.stores().openNewest().store()) {
+        try (var store =
+                files(engine).received().load(new ConsistentIndex(20, 1)).store()) {
             assertThat(ConsistentIndex.of(store).index()).isEqualTo(20);
         }
     }
