@@ -38,12 +38,10 @@ final class AuthState {
     private volatile boolean enabled;
 
     /**
-     * The revision at which each user got its password. It is not stored, so {@link #restoredRevision} stands in for
-     * earlier changes.
+     * The revision at which each user got its password. It is not stored, so the revision of a start or a snapshot
+     * stands in for earlier changes.
      */
     private final Map<String, Long> passwordRevisions = new ConcurrentHashMap<>();
-
-    private volatile long restoredRevision;
 
     /** Written after the users and roles, so that permissions computed for a revision are never older than it. */
     private volatile long revision;
@@ -80,14 +78,20 @@ final class AuthState {
             if (next != revision) {
                 beforeChange.run();
             }
+            // The skipped entries may have changed a password at any revision. A hash has a salt, so it shows whether.
+            storedUsers.forEach((name, user) -> {
+                var known = users.get(name);
+                if (known == null || !known.password().equals(user.password())) {
+                    passwordRevisions.put(name, next);
+                }
+            });
             // Requests are checked meanwhile: never remove entries that remain valid.
             replace(users, storedUsers);
             replace(roles, storedRoles);
             heapBytes = users.values().stream().mapToLong(AuthState::charge).sum()
                     + roles.values().stream().mapToLong(AuthState::charge).sum();
             revision = next;
-            restoredRevision = revision;
-            passwordRevisions.clear();
+            passwordRevisions.keySet().retainAll(storedUsers.keySet());
             enabled = YES.equals(view.get(Bucket.AUTH, ENABLED_KEY));
         }
         rights.clear();
@@ -143,7 +147,7 @@ final class AuthState {
 
     /** Returns the revision at which the user got its password, or a later one. */
     long passwordRevision(String username) {
-        return passwordRevisions.getOrDefault(username, restoredRevision);
+        return passwordRevisions.getOrDefault(username, revision);
     }
 
     @Nullable

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.RevocableTokens;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
@@ -76,6 +77,13 @@ final class BackendAuthStore implements AuthStore {
         boolean ended = state.user(caller.username()) == null
                 || caller.authRevision() < state.passwordRevision(caller.username());
         return ended ? ErrorCode.AUTH_OLD_REVISION : null;
+    }
+
+    @Override
+    public boolean hasLoggedOut(Caller caller) {
+        return !caller.token().isEmpty()
+                && tokens.find() instanceof RevocableTokens revocable
+                && revocable.isRevoked(caller.token());
     }
 
     @Override
@@ -224,11 +232,22 @@ final class BackendAuthStore implements AuthStore {
         return selected == null ? "" : selected.issue(username, state.revision(), seed, index);
     }
 
+    @Override
+    public boolean logOut(String token) {
+        return tokens.find() instanceof RevocableTokens revocable && revocable.revoke(token);
+    }
+
     // ------------------------------------------------------------ users and roles
 
     @Override
     public Optional<List<String>> rolesOf(String username) {
         return Optional.ofNullable(state.user(username)).map(User::roles);
+    }
+
+    @Override
+    public boolean hasPassword(String username) {
+        var user = state.user(username);
+        return user != null && !user.noPassword();
     }
 
     @Override

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import org.kvorum.api.auth.RevocableTokens;
 import org.kvorum.concurrent.Ticker;
-import org.kvorum.spi.auth.Tokens;
 
 /** The registered tokens of a member. Each use of a token extends its life. */
-final class SimpleTokens implements Tokens {
+final class SimpleTokens implements RevocableTokens {
     private static final Duration TTL_DEFAULT = Duration.ofMinutes(5);
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -32,6 +32,7 @@ final class SimpleTokens implements Tokens {
     private static final class Login {
         private final Identity identity;
         private volatile long endNanos;
+        private volatile boolean revoked;
 
         Login(Identity identity, long endNanos) {
             this.identity = identity;
@@ -65,7 +66,7 @@ final class SimpleTokens implements Tokens {
         if (TOKENS_MAX <= logins.size()) {
             evict(now);
         }
-        logins.put(token(seed, index), new Login(new Identity(username, 0), now + ttlNanos));
+        logins.putIfAbsent(token(seed, index), new Login(new Identity(username, 0), now + ttlNanos));
     }
 
     /** Drops an eighth of the tokens: the least recently used ones of the users that have the most. */
@@ -97,11 +98,29 @@ final class SimpleTokens implements Tokens {
     public Optional<Identity> verify(String token) {
         var login = logins.get(token);
         long now = ticker.nanos();
-        if (login == null || login.endNanos - now < 0) {
+        if (login == null || login.revoked || login.endNanos - now < 0) {
             return Optional.empty();
         }
         login.endNanos = now + ttlNanos;
         return Optional.of(login.identity);
+    }
+
+    /** This member may apply the login only later. */
+    @Override
+    public boolean revoke(String token) {
+        logins.compute(token, (_, known) -> {
+            var login = known == null ? new Login(new Identity("", 0), 0) : known;
+            login.endNanos = ticker.nanos() + ttlNanos;
+            login.revoked = true;
+            return login;
+        });
+        return true;
+    }
+
+    @Override
+    public boolean isRevoked(String token) {
+        var login = logins.get(token);
+        return login != null && login.revoked;
     }
 
     @Override

@@ -149,6 +149,34 @@ final class BackendAuthStoreTest {
     }
 
     @Test
+    void aSnapshotEndsOnlyTheLoginsWhosePasswordItChanges() {
+        List.of("root", "alice", "bob").forEach(this::addUser);
+        assertThat(apply(new AuthCommand.UserGrantRole("root", "root"))).isNull();
+        assertThat(apply(new AuthCommand.Enable())).isNull();
+        long before = store.revision();
+        var change = new AuthCommand.UserChangePassword("bob", store.hash("new"));
+        assertThat(open("simple").apply(change, ++index)).isNull();
+
+        store.restore();
+
+        assertThat(store.checkLogin(Caller.user("alice", before, "token"))).isNull();
+        assertThat(store.checkLogin(Caller.user("bob", before, "token"))).isEqualTo(ErrorCode.AUTH_OLD_REVISION);
+    }
+
+    @Test
+    void aLogoutHoldsAlthoughTheLoginIsAppliedLater() {
+        addUser("root");
+        assertThat(apply(new AuthCommand.UserGrantRole("root", "root"))).isNull();
+        assertThat(apply(new AuthCommand.Enable())).isNull();
+        var token = store.issue("root", "seed", index + 1);
+
+        assertThat(store.logOut(token)).isTrue();
+        assertThat(apply(new AuthCommand.Authenticate("root", "seed"))).isNull();
+
+        assertThat(userOf(token)).isEmpty();
+    }
+
+    @Test
     void refusesNamesThatTheDatabaseCannotHold() {
         var longest = "ü".repeat(16_384);
         assertThat(apply(new AuthCommand.UserAdd(longest, true, ""))).isNull();

@@ -113,7 +113,7 @@ final class HubStream implements WatchStream {
                 request.prevKv(),
                 request.watchId(),
                 request.fragment(),
-                reason.isEmpty() ? request.caller().lasting() : Caller.unknown());
+                reason.isEmpty() ? request.caller().in(null) : Caller.unknown());
         enqueue(() -> {
             if (!createNow(kept, reason) && reason.isEmpty()) {
                 sink.hold(-bytes(kept.range()));
@@ -185,7 +185,7 @@ final class HubStream implements WatchStream {
         var range = request.range();
         long current = hub.currentRevision();
         // The user may have lost the permission while the request waited.
-        var refusal = refusalAtArrival.isEmpty() ? hub.refusal(request.caller(), range) : refusalAtArrival;
+        var refusal = refusalAtArrival.isEmpty() ? hub.laterRefusal(request.caller(), range) : refusalAtArrival;
         if (request.startRevision() < 0) {
             refuse(current, "etcdserver: mvcc: required revision has been compacted");
         } else if (!refusal.isEmpty()) {
@@ -244,7 +244,7 @@ final class HubStream implements WatchStream {
     /** Ends the watchers whose callers have lost their permission. */
     void checkAccess() {
         for (var watcher : List.copyOf(watchers.values())) {
-            var refusal = hub.refusal(watcher.caller, watcher.range);
+            var refusal = hub.laterRefusal(watcher.caller, watcher.range);
             if (!refusal.isEmpty()) {
                 cancelNow(watcher.id, refusal);
             }

@@ -162,6 +162,11 @@ final class LoopWatchHub implements WatchHub {
         return options.access().refusal(caller, keys);
     }
 
+    /** The same for a watch that was allowed when it arrived. */
+    String laterRefusal(Caller caller, KeyRange keys) {
+        return options.access().laterRefusal(caller, keys);
+    }
+
     @Override
     public Counts counts() {
         return new Counts(streamCount.get(), watcherCount.get(), slowCount.get(), pendingEvents());

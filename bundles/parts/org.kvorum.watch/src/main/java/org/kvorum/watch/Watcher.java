@@ -62,7 +62,7 @@ final class Watcher {
         this.fragment = request.fragment();
         this.progressNotify = request.progressNotify();
         this.startRevision = request.startRevision();
-        this.caller = request.caller().lasting();
+        this.caller = request.caller();
     }
 
     /** Returns the revision for the header of events that end with this one. Some clients resume after the header's. */

@@ -374,7 +374,7 @@ final class MemberAssembly {
                         cluster.leaderTransfer,
                         cluster.downgrades,
                         cluster.versions),
-                new UserRequests(dispatcher, machine.auth(), logins),
+                new UserRequests(dispatcher, machine.auth(), logins, state.hub),
                 new DiagnosticRequests(
                         dispatcher,
                         runtime,

@@ -69,7 +69,7 @@ final class StateAssembly {
         var watchOptions = new WatchOptions(
                 options.progressNotifyInterval(),
                 options.requestBytesMax(memory) + MESSAGE_OVERHEAD_BYTES,
-                permissions::watchRefusal);
+                permissions);
         hub = resources.track(parts.watches()
                 .open(store, watchOptions, environment, runtime.loops().watch()));
         quota = new Quota(

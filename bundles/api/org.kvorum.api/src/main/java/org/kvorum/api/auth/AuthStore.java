@@ -55,6 +55,9 @@ public interface AuthStore extends AuthView, AutoCloseable {
      */
     String issue(String username, String seed, long index);
 
+    /** Invalidates a token on this member. Returns whether it could; that depends on the kind of tokens. */
+    boolean logOut(String token);
+
     /** Forgets all logins. */
     @Override
     void close();

@@ -32,6 +32,9 @@ public interface AuthView {
     @Nullable
     ErrorCode checkLogin(Caller caller);
 
+    /** Returns whether the token of the caller was ended by {@link AuthStore#logOut}. */
+    boolean hasLoggedOut(Caller caller);
+
     /** Checks that the caller is a user. */
     @Nullable
     ErrorCode checkUser(Caller caller);
@@ -81,6 +84,9 @@ public interface AuthView {
 
     /** Returns the roles of a user, sorted; empty if there is no such user. */
     Optional<List<String>> rolesOf(String username);
+
+    /** Returns whether there is such a user, and it was not added as one without a password. */
+    boolean hasPassword(String username);
 
     /** Returns all users, in byte order. */
     List<String> users();

@@ -22,6 +22,12 @@ public interface MemberUsers {
     CompletableFuture<String> authenticate(String username, String password, Caller caller);
 
     /**
+     * Invalidates a token, and cancels the watches that were created with it. Only on this member, because etcd's log
+     * has no entry for it. Returns whether it could.
+     */
+    boolean logOut(String token);
+
+    /**
      * Replicates a command that sets a password. The slow work of hashing begins only after the admission.
      *
      * @param command makes the command from the hash; may be called several times

@@ -14,4 +14,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface WatchAccess {
     /** Returns the reason to reject the watch, as the client gets it; empty if the watch is allowed. */
     String refusal(Caller caller, KeyRange keys);
+
+    /** The same for a watch that was allowed when it arrived. Users and roles may have changed since. */
+    default String laterRefusal(Caller caller, KeyRange keys) {
+        return refusal(caller.lasting(), keys);
+    }
 }

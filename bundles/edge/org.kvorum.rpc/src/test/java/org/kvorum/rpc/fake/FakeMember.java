@@ -423,6 +423,11 @@ public final class FakeMember
     }
 
     @Override
+    public boolean logOut(String token) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public MemberUsers users() {
         return this;
     }

@@ -3,6 +3,7 @@ package org.kvorum.auth.jwt;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jwt.JWTClaimsSet;
+import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,21 +13,29 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.RevocableTokens;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.PluginContext;
-import org.kvorum.spi.auth.Tokens;
+import org.kvorum.text.Digests;
 import org.kvorum.tls.FileBacked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Signs tokens and verifies them. The keys are read again after their files have changed. */
-final class JwtTokens implements Tokens {
+final class JwtTokens implements RevocableTokens {
     private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** A signature takes up to 0.3 ms to verify, so the last tokens are remembered. */
     private static final int KNOWN_BYTES_MAX = 8 << 20;
 
-    private static final int ENTRY_BYTES = 256;
+    private static final int ENTRY_BYTES = 336;
+
+    /** About 2 MiB. */
+    private static final int REVOKED_MAX = 10_000;
+
+    /** When each revoked token expires, by its {@link #id}. */
+    private final Map<Bytes, Instant> revoked = new ConcurrentHashMap<>();
 
     private final FileBacked<JwtKeys> files;
     private final Duration ttl;
@@ -41,7 +50,7 @@ final class JwtTokens implements Tokens {
         }
     }
 
-    private record Known(Identity identity, Instant begin, Instant end) {}
+    private record Known(Bytes id, Identity identity, Instant begin, Instant end) {}
 
     JwtTokens(FileBacked<JwtKeys> files, Duration ttl, PluginContext context) {
         this.files = files;
@@ -72,6 +81,8 @@ final class JwtTokens implements Tokens {
         var claims = new JWTClaimsSet.Builder()
                 .claim("username", username)
                 .claim("revision", authRevision)
+                // Two logins in one second would otherwise have the same token, and a logout would end both.
+                .jwtID(Long.toUnsignedString(index))
                 .expirationTime(Date.from(context.clock().instant().plus(ttl)))
                 .build();
         try {
@@ -98,7 +109,30 @@ final class JwtTokens implements Tokens {
             current.tokens.put(token, known);
         }
         var now = context.clock().instant();
-        return now.isBefore(known.end) && !now.isBefore(known.begin) ? Optional.of(known.identity) : Optional.empty();
+        boolean valid = now.isBefore(known.end) && !now.isBefore(known.begin) && !revoked.containsKey(known.id);
+        return valid ? Optional.of(known.identity) : Optional.empty();
+    }
+
+    @Override
+    public synchronized boolean revoke(String token) {
+        var known = read(token, verified.keys);
+        revoked.values().removeIf(context.clock().instant()::isAfter);
+        if (known == null || REVOKED_MAX <= revoked.size()) {
+            return false;
+        }
+        revoked.put(known.id, known.end);
+        return true;
+    }
+
+    @Override
+    public boolean isRevoked(String token) {
+        return !revoked.isEmpty() && revoked.containsKey(id(token));
+    }
+
+    /** Hashes only the header and the claims: anybody can change a signature to another one that is valid too. */
+    private static Bytes id(String token) {
+        var signed = token.substring(0, token.lastIndexOf('.') + 1).trim();
+        return Bytes.wrap(Digests.sha256().digest(signed.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static @Nullable Known read(String token, JwtKeys keys) {
@@ -111,6 +145,7 @@ final class JwtTokens implements Tokens {
                     // Revision 0 stands for a caller whose permissions cannot be out of date, which no token may claim.
                     && revision.longValue() > 0) {
                 return new Known(
+                        id(token),
                         new Identity(username, revision.longValue()),
                         instant(claims.getNotBeforeTime(), Instant.MIN),
                         instant(claims.getExpirationTime(), Instant.MAX));

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.RevocableTokens;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.spi.auth.Tokens;
 import org.kvorum.spi.auth.Tokens.Identity;
@@ -47,6 +48,21 @@ final class JwtTokensTest {
         options.put("sign-method", method);
         files.forEach((option, file) -> options.put(option, file.toString()));
         return new JwtTokenProvider().open(options, Duration.ZERO, simulation.newEnvironment("jwt"));
+    }
+
+    @Test
+    void aRevokedTokenIsInvalidInEveryEncoding() throws Exception {
+        var secret = Files.writeString(directory.resolve("secret"), "s".repeat(32));
+        var tokens = (RevocableTokens) open("HS256", Map.of("priv-key", secret));
+        var revoked = tokens.issue("root", 3, "", 7);
+        var next = tokens.issue("root", 3, "", 8);
+        var encodings = List.of(revoked, revoked + "=", " " + revoked);
+        assertThat(encodings).allMatch(token -> tokens.verify(token).isPresent());
+
+        assertThat(tokens.revoke(revoked)).isTrue();
+
+        assertThat(encodings).allMatch(token -> tokens.verify(token).isEmpty() && tokens.isRevoked(token));
+        assertThat(tokens.verify(next)).isPresent();
     }
 
     private Path write(String name, String label, byte[] content) throws IOException {

@@ -12,6 +12,7 @@ import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.watch.WatchAccess;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
@@ -23,7 +24,7 @@ import org.kvorum.command.TxnRequest;
  * Compares requests with the permissions of their callers. Every check returns the reason to reject the caller, or
  * {@code null}. Thread-safe.
  */
-public record PermissionChecker(AuthView auth, LeaseView lessor) {
+public record PermissionChecker(AuthView auth, LeaseView lessor) implements WatchAccess {
     /** Checks a request that arrives: its method, and its keys. */
     public @Nullable ErrorCode check(AdmissionRequest request, Caller caller) {
         var access = request.method().access();
@@ -132,9 +133,19 @@ public record PermissionChecker(AuthView auth, LeaseView lessor) {
                 .in(caller.call());
     }
 
-    /** Returns the reason why the caller may not watch the keys; empty if it may. */
-    public String watchRefusal(Caller caller, KeyRange keys) {
+    @Override
+    public String refusal(Caller caller, KeyRange keys) {
         var refusal = auth.checkRead(caller, keys);
+        return refusal == null ? "" : watchRefusal(RpcException.of(refusal));
+    }
+
+    /** A watch outlasts the expiry of its token and the changes of other users, but not a logout or a new password. */
+    @Override
+    public String laterRefusal(Caller caller, KeyRange keys) {
+        var refusal = auth.checkRead(caller.lasting(), keys);
+        if (refusal == null && !caller.token().isEmpty()) {
+            refusal = auth.hasLoggedOut(caller) ? ErrorCode.INVALID_AUTH_TOKEN : auth.checkLogin(caller);
+        }
         return refusal == null ? "" : watchRefusal(RpcException.of(refusal));
     }
 

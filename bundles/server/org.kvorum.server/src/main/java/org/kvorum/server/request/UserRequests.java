@@ -9,12 +9,14 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.MemberUsers;
+import org.kvorum.api.watch.WatchHub;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.RequestText;
 import org.kvorum.server.auth.Logins;
 
 /** The requests with passwords. */
-public record UserRequests(Dispatcher dispatcher, AuthStore auth, Logins logins) implements MemberUsers {
+public record UserRequests(Dispatcher dispatcher, AuthStore auth, Logins logins, WatchHub watches)
+        implements MemberUsers {
     @Override
     public CompletableFuture<String> authenticate(String username, String password, Caller caller) {
         return dispatcher.change(
@@ -22,6 +24,13 @@ public record UserRequests(Dispatcher dispatcher, AuthStore auth, Logins logins)
                 RequestText.text("name", username),
                 caller,
                 () -> logins.authenticate(username, password, caller));
+    }
+
+    @Override
+    public boolean logOut(String token) {
+        boolean ended = auth.logOut(token);
+        watches.accessChanged();
+        return ended;
     }
 
     @Override

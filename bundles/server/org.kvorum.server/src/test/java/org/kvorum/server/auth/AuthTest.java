@@ -261,6 +261,42 @@ final class AuthTest {
     }
 
     @Test
+    void aWatchEndsWithItsLoginAndNoOther() throws Exception {
+        begin("m");
+        var member = cluster.member("m");
+        var leaving = logIn(member, "alice");
+        var certificate = Caller.user("alice", member.users().auth().revision(), "");
+        var messages = new CopyOnWriteArrayList<WatchMessage>();
+        var stream = member.keys().watches().open(new WatchSink() {
+            @Override
+            public boolean isReady() {
+                return true;
+            }
+
+            @Override
+            public void send(WatchMessage message) {
+                messages.add(message);
+            }
+        });
+        for (var caller : List.of(leaving, logIn(member, "alice"), logIn(member, "root"), certificate)) {
+            stream.create(WatchCreate.of(KeyRange.prefix(Bytes.utf8("a")), 0, caller));
+        }
+        await(() -> messages.size() == 4);
+
+        assertThat(member.users().logOut(leaving.token())).isTrue();
+        assertThat(member.users().auth().identify(leaving.token(), "")).isEqualTo(Caller.rejected());
+        await(() -> messages.size() == 5);
+        change(member, new AuthCommand.UserChangePassword("alice", ""));
+        put(member, "a1", "later");
+        await(() -> messages.size() == 8);
+
+        assertThat(messages.subList(4, 8))
+                .map(message -> message.watchId() + message.cancelReason().replaceFirst(".*:", ""))
+                .containsExactlyInAnyOrder("0 invalid auth token", "1 revision of auth store is old", "2", "3");
+        stream.close();
+    }
+
+    @Test
     @Tag("full")
     void allMembersKnowUsersAndTokens() throws Exception {
         begin("a", "b", "c");
