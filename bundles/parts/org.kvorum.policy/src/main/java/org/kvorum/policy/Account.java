@@ -51,6 +51,10 @@ final class Account implements RequestPolicy.WatchCount {
         return limit;
     }
 
+    AccountBook.Counts counts() {
+        return counts;
+    }
+
     void limit(Limit next) {
         limit = next;
     }
@@ -58,8 +62,10 @@ final class Account implements RequestPolicy.WatchCount {
     /**
      * Counts a call, unless it comes too early. Renewals have a rate of their own, so that other requests cannot make a
      * lease expire.
+     *
+     * @param shown whether it appears in the statistics
      */
-    void call(Ticker ticker, ApiMethod method) {
+    void call(Ticker ticker, ApiMethod method, boolean shown) {
         var current = limit;
         if (current.isPaced()) {
             boolean renewal = method.equals(ApiMethod.LEASE_KEEP_ALIVE);
@@ -73,7 +79,9 @@ final class Account implements RequestPolicy.WatchCount {
                 pace.use(1);
             }
         }
-        counts.request();
+        if (shown) {
+            counts.request();
+        }
     }
 
     private void requireNo(long delayNanos, long perSecond, String unit) {
@@ -86,8 +94,10 @@ final class Account implements RequestPolicy.WatchCount {
     }
 
     /** Counts the size of a request or a response. If that is too much, the next call has to wait longer. */
-    void bytes(long size) {
-        counts.bytes(size);
+    void bytes(long size, boolean shown) {
+        if (shown) {
+            counts.bytes(size);
+        }
         if (limit.bytesPerSecond() > 0) {
             synchronized (this) {
                 bytePace.use(size);

@@ -29,6 +29,12 @@ final class Receipt implements ClientCall.Receipt {
         this.group = group;
     }
 
+    /** Returns whether the requests of a caller appear in the statistics. */
+    static boolean isShown(Caller caller) {
+        var call = caller.call();
+        return call == null || !call.isMonitoring();
+    }
+
     List<Account> prefixes() {
         return prefixes;
     }
@@ -61,10 +67,10 @@ final class Receipt implements ClientCall.Receipt {
 
     @Override
     public void responded(long bytes) {
-        user.bytes(bytes);
+        user.bytes(bytes, isShown(caller));
         var charged = prefixes;
         for (int i = 0; i < charged.size(); i++) {
-            charged.get(i).bytes(bytes);
+            charged.get(i).bytes(bytes, isShown(caller));
         }
     }
 

@@ -145,7 +145,7 @@ final class UsageAccounts {
                 && receipt.prefixes().isEmpty()) {
             charge(prefixes.of(group), request.method(), receipt, caller, size);
         }
-        receipt.user.bytes(size);
+        receipt.user.bytes(size, Receipt.isShown(caller));
         return current.isEmpty() ? null : hold(request, touches, caller, receipt, current);
     }
 
@@ -161,11 +161,11 @@ final class UsageAccounts {
         var user = of(caller);
         if (call != null && call.receipt() instanceof Receipt known && known.user == user) {
             if (call.hasManyMessages()) {
-                user.call(ticker, request.method());
+                user.call(ticker, request.method(), Receipt.isShown(caller));
             }
             return known;
         }
-        user.call(ticker, request.method());
+        user.call(ticker, request.method(), Receipt.isShown(caller));
         if (call == null) {
             return new Receipt(user, caller, group);
         }
@@ -181,13 +181,13 @@ final class UsageAccounts {
 
     private void charge(Account prefix, ApiMethod method, Receipt receipt, Caller caller, long size) {
         if (!receipt.prefixes().contains(prefix)) {
-            prefix.call(ticker, method);
+            prefix.call(ticker, method, Receipt.isShown(caller));
             // The responses of such a stream belong to different keys.
             if (caller.call() == null || !caller.call().hasManyMessages()) {
                 receipt.add(prefix);
             }
         }
-        prefix.bytes(size);
+        prefix.bytes(size, Receipt.isShown(caller));
     }
 
     private @Nullable Hold hold(

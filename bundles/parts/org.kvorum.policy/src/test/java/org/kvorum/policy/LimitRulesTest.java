@@ -22,15 +22,15 @@ final class LimitRulesTest {
                 Metrics.none(),
                 Metrics.none().counter("", "").with());
         book.limit(name -> new Limit(2, 0, 0, 0, 0, 0, 0));
-        book.of("a").call(now::get, ApiMethod.PUT);
-        book.of("a").call(now::get, ApiMethod.PUT);
+        book.of("a").call(now::get, ApiMethod.PUT, true);
+        book.of("a").call(now::get, ApiMethod.PUT, true);
 
-        assertThatThrownBy(() -> book.of("a").call(now::get, ApiMethod.PUT))
+        assertThatThrownBy(() -> book.of("a").call(now::get, ApiMethod.PUT, true))
                 .hasMessage(REACHED + "user \"a\" is limited to 2 requests per second: try again in 500ms");
-        book.of("a").call(now::get, ApiMethod.LEASE_KEEP_ALIVE);
-        book.of("b").call(now::get, ApiMethod.PUT);
+        book.of("a").call(now::get, ApiMethod.LEASE_KEEP_ALIVE, true);
+        book.of("b").call(now::get, ApiMethod.PUT, true);
         now.addAndGet(500_000_000);
-        book.of("a").call(now::get, ApiMethod.PUT);
+        book.of("a").call(now::get, ApiMethod.PUT, true);
     }
 
     @Test

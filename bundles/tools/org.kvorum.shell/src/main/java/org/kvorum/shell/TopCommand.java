@@ -111,10 +111,9 @@ final class TopCommand {
     private String table(boolean ofUsers) {
         var rows = new Rows(ofUsers ? "user" : "prefix", "requests/s", "KiB/s", "refused/s");
         Stream.concat(
-                        counted.stream()
+                        Usage.between(countedBefore, counted)
                                 .filter(usage ->
-                                        !usage.ofUser() || !usage.name().isEmpty())
-                                .map(usage -> usage.since(countedBefore)),
+                                        !usage.ofUser() || !usage.name().isEmpty()),
                         nameless())
                 .filter(usage -> usage.ofUser() == ofUsers && usage.requests() + usage.refusals() > 0)
                 .sorted(Comparator.comparingLong(Usage::requests).reversed())

@@ -23,6 +23,7 @@ public final class ClientCall {
     private volatile boolean canceled;
     private volatile boolean cleaningUp;
     private volatile boolean applied;
+    private volatile boolean monitoring;
     private volatile @Nullable Bytes trace;
     private @Nullable Executor loop;
     private @Nullable ResponseMemory memory;
@@ -213,6 +214,16 @@ public final class ClientCall {
     /** Returns whether {@link #markApplied} was called. */
     public boolean isApplied() {
         return applied;
+    }
+
+    /** Declares that the call only observes the member. Limits apply to it, but it is not in the statistics of use. */
+    public void markMonitoring() {
+        monitoring = true;
+    }
+
+    /** Returns whether {@link #markMonitoring} was called. */
+    public boolean isMonitoring() {
+        return monitoring;
     }
 
     /** Returns whether {@link #cancel} was called. */

@@ -94,8 +94,7 @@ public final class History {
     /** Returns the users or prefixes with the highest rates. */
     private List<?> top(boolean ofUsers, List<Usage> before, long millis) {
         var list = new ArrayList<Object>();
-        lastUsage.stream()
-                .map(now -> now.since(before))
+        Usage.between(before, lastUsage)
                 .filter(used -> used.ofUser() == ofUsers && used.requests() > 0)
                 .sorted(Comparator.comparingLong(Usage::requests).reversed())
                 .limit(TOP_MAX)
