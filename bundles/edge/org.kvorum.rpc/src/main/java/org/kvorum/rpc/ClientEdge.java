@@ -105,7 +105,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 member,
                 metrics,
                 exposition,
-                () -> new JsonGateway(mounts, gate, largeResponses, messageBytesMax),
+                () -> new JsonGateway(mounts, gate, largeResponses, messageBytesMax, environment.ticker()),
                 new HttpEndpoints.Options(
                         settings.get(Setting.ENABLE_GRPC_GATEWAY),
                         settings.get(Setting.CORS),

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
@@ -28,6 +29,14 @@ final class GatewayStream extends GatewayCall
         implements ResponseStream, LargeMessage.PacedReceiver, Interceptor.Stream {
     /** The objects of a request that waits. */
     private static final int EARLY_OVERHEAD_BYTES = 48;
+
+    /** With this header, a watch gets a progress notification each second. A browser cannot ask for one later. */
+    private static final String PROGRESS_HEADER = "Kvorum-Progress";
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
+    /** A {@code WatchRequest} with {@code progress_request}. */
+    private static final Bytes PROGRESS_REQUEST = Bytes.wrap(new byte[] {0x1a, 0});
 
     private final JsonObjects objects = new JsonObjects();
     private final Object sending = new Object();
@@ -94,10 +103,22 @@ final class GatewayStream extends GatewayCall
             if (isCancelled()) {
                 // The stream was ended from outside while it was being opened.
                 opened.cancelled();
+            } else if (mounted.fullName().equals(ApiMethod.WATCH.path())
+                    && exchange.requestHeader(PROGRESS_HEADER) != null) {
+                scheduleProgress(opened);
             }
         } catch (RuntimeException e) {
             fail(RpcException.of(e));
         }
+    }
+
+    private void scheduleProgress(RequestStream watches) {
+        var _ = exchange.later(PROGRESS_INTERVAL, () -> {
+            if (!isOver()) {
+                watches.next(PROGRESS_REQUEST);
+                scheduleProgress(watches);
+            }
+        });
     }
 
     @Override

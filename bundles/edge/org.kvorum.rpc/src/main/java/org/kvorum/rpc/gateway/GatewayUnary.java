@@ -21,6 +21,8 @@ import org.kvorum.http.web.HttpExchange;
 final class GatewayUnary extends GatewayCall implements UnaryReply {
     private final RpcMethod.Unary method;
     private final HttpBody body;
+    private final long startNanos;
+    private volatile Bytes request = Bytes.EMPTY;
 
     /** Continues a long response. */
     private volatile Runnable paced = () -> {};
@@ -40,6 +42,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply {
             @Nullable String certificateUser) {
         super(exchange, mounted, descriptor, gateway, certificateUser);
         this.method = method;
+        this.startNanos = gateway.ticker.nanos();
         this.body = HttpBody.whole(
                 gateway.bodyBytesMax(),
                 this::received,
@@ -91,7 +94,8 @@ final class GatewayUnary extends GatewayCall implements UnaryReply {
             return;
         }
         try {
-            handle(method, convert(json), this);
+            request = convert(json);
+            handle(method, request, this);
         } catch (InvalidProtocolBufferException e) {
             fail(new RpcException(
                     StatusCode.INVALID_ARGUMENT,
@@ -115,8 +119,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply {
         counted().end();
         if (answered.compareAndSet(false, true)) {
             stopDeadline();
-            mounted.metrics().sent(response.length());
-            countOutcome(StatusCode.OK);
+            ended(StatusCode.OK, response.length());
             exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
             exchange.respond(200, "application/json", Bytes.utf8(json));
         }
@@ -163,8 +166,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply {
         release();
         if (error == null) {
             exchange.end();
-            mounted.metrics().sent(length);
-            countOutcome(StatusCode.OK);
+            ended(StatusCode.OK, length);
         } else if (begun) {
             logDefect(error);
             exchange.abort();
@@ -187,9 +189,16 @@ final class GatewayUnary extends GatewayCall implements UnaryReply {
         if (answered.compareAndSet(false, true)) {
             beforeSending.run();
             stopDeadline();
-            mounted.metrics().sent(0);
-            countOutcome(error.code());
+            ended(error.code(), 0);
             JsonGateway.respond(exchange, error, false);
         }
+    }
+
+    private void ended(StatusCode code, int responseBytes) {
+        mounted.metrics().sent(responseBytes);
+        countOutcome(code);
+        gateway.interceptor.answered(mounted, this, gateway.ticker.nanos() - startNanos, request, responseBytes);
+        // The connection may keep this call until its next request.
+        request = Bytes.EMPTY;
     }
 }

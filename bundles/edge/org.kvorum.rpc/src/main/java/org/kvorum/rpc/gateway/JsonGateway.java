@@ -6,6 +6,7 @@ import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.LargeMessageSender;
 import org.kvorum.http.grpc.Mounts;
@@ -18,6 +19,7 @@ public final class JsonGateway {
     final Interceptor interceptor;
     final LargeMessageSender largeResponses;
     final int requestBytesMax;
+    final Ticker ticker;
     private final Mounts mounts;
 
     /** A larger limit, because a request is longer as JSON. */
@@ -26,7 +28,13 @@ public final class JsonGateway {
     private final GatewayRoutes routes = new GatewayRoutes();
 
     /** Creates the gateway for messages of at most {@code requestBytesMax}. */
-    public JsonGateway(Mounts mounts, Interceptor interceptor, LargeMessageSender largeResponses, int requestBytesMax) {
+    public JsonGateway(
+            Mounts mounts,
+            Interceptor interceptor,
+            LargeMessageSender largeResponses,
+            int requestBytesMax,
+            Ticker ticker) {
+        this.ticker = ticker;
         this.mounts = mounts;
         this.interceptor = interceptor;
         this.largeResponses = largeResponses;
