@@ -11,6 +11,8 @@ test('a line that is no new pair refuses the file', ({pairsOf}) => {
     ['{"key":"Yg==","value":null}', 'is not'],
     ['{"key":"Yg==","value":1234}', 'is not'],
     ['{"key":"Yg==","value":"*"}', 'is not'],
+    ['{"key":"/app/x","value":""}', 'is not'],
+    ['{"key":"Yg==","value":"some text"}', 'is not'],
     ['{"key":"","value":""}', 'is not'],
     ['null', 'is not'],
     ['{', 'is not'],

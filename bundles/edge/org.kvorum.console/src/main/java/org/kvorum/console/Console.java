@@ -35,8 +35,10 @@ import org.kvorum.console.request.ConsoleRouter;
 import org.kvorum.console.request.ConsoleServices;
 import org.kvorum.console.request.ConsoleSessions;
 import org.kvorum.console.request.Forwarding;
+import org.kvorum.console.request.Logouts;
 import org.kvorum.console.request.Query;
 import org.kvorum.console.request.RequestGuard;
+import org.kvorum.console.request.UserList;
 import org.kvorum.spi.web.WebPages;
 import org.kvorum.spi.web.WebRequest;
 import org.kvorum.spi.web.WebResponse;
@@ -80,6 +82,7 @@ final class Console implements WebPages, AutoCloseable {
         this.router = new ConsoleRouter(member, sessions, routes());
         this.topics = List.of(
                 member.cluster().handleQueries(Forwarding.TOPIC, router::respondToForwarded),
+                member.cluster().handleQueries(Logouts.TOPIC, new Logouts(member)::respond),
                 member.cluster().handleQueries(StatusSource.TOPIC, statusSource::respond));
     }
 
@@ -88,6 +91,12 @@ final class Console implements WebPages, AutoCloseable {
         var actions = new MemberActions(member.maintenance());
         return List.of(
                 ConsoleRoute.of("data/session", EVERYBODY, atOnce(query -> sessions.describe(query.caller()))),
+                ConsoleRoute.of("action/logout", USERS, new Logouts(member)::logOut),
+                ConsoleRoute.of(
+                        "data/users",
+                        ROOT,
+                        _ -> CompletableFuture.supplyAsync(
+                                new UserList(member.users().auth())::all, loop)),
                 ConsoleRoute.of("data/health", USERS, query -> health.current(isRoot(query))),
                 ConsoleRoute.of("data/cluster", USERS, query -> cluster.next(query.text("seen"))),
                 ConsoleRoute.ofMember(
@@ -98,6 +107,7 @@ final class Console implements WebPages, AutoCloseable {
                 ConsoleRoute.ofMember("action/engine", ROOT, actions::switchEngine),
                 // the cluster is above, its data below
                 ConsoleRoute.ofKeys("data/keys", USERS, query -> new KeyBrowser(member).list(query)),
+                ConsoleRoute.ofKeys("data/key", USERS, query -> new KeyBrowser(member).one(query)),
                 ConsoleRoute.ofKeys("data/search", USERS, query -> KeySearch.page(member, query)),
                 ConsoleRoute.ofKeys("data/locks", USERS, query -> new LockList(member).list(query)),
                 ConsoleRoute.ofKeys("data/leases", USERS, query -> new LeaseList(member).list(query)),

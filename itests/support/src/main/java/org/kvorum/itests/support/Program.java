@@ -25,6 +25,7 @@ public enum Program {
     ETCD("etcd", "etcdctl", "etcdutl"),
     /** An earlier release, for tests in which the version matters. */
     OLDER_ETCD("etcd", "etcdctl", "etcdutl"),
+    FIREFOX("firefox-esr", "geckodriver"),
     GRADLE("gradle"),
     H2SPEC("h2spec"),
     HELM("helm"),

@@ -43,6 +43,9 @@ public final class EventRecorder {
     private boolean leaderless;
     private boolean hasLooked;
 
+    /** Whether the log has the events of earlier runs. */
+    private volatile boolean loaded;
+
     private EventRecorder(KvorumMember member, EventLoop loop, Environment environment) {
         this.member = member;
         this.loop = loop;
@@ -107,11 +110,14 @@ public final class EventRecorder {
             last = state;
             lastNanos = nanos;
         } else {
-            // Another leader may have been elected long ago, while this member was partitioned.
-            if (hasLooked && state.term() > ledTerm && state.leader() == member.memberId()) {
-                add(List.of(state.election(time)));
-            }
             catchUp();
+        }
+        // Another leader may have been elected long ago, while this member was down or partitioned. It records that.
+        if (loaded && state.leader() == member.memberId()) {
+            var election = state.election(time);
+            if (log.events().stream().noneMatch(event -> event.text().equals(election.text()))) {
+                add(List.of(election));
+            }
         }
         ledTerm = state.term();
         leaderless = false;
@@ -149,6 +155,7 @@ public final class EventRecorder {
     /** The console must respond while the disk does not. */
     private void sync() {
         var _ = member.offload(Executors.callable(log::sync)).whenComplete((done, failure) -> {
+            loaded = true;
             if (failure != null) {
                 LOG.atDebug().addKeyValue("error", failure).log("the event log was not saved");
             }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
@@ -27,12 +28,20 @@ public final class KeySearch implements Predicate<Bytes> {
     private static final int TEXT_BYTES_MAX = 256;
 
     private final byte[] text;
+
+    /** Set if the text has letters beyond ASCII, whose cases differ in more than one bit. */
+    private final @Nullable Pattern letters;
+
     private final List<Bytes> matches = new ArrayList<>();
     private int examined;
     private long examinedBytes;
     private @Nullable Bytes next;
 
     KeySearch(Bytes text) {
+        var decoded = text.toStringUtf8();
+        this.letters = decoded.length() < text.length() && Bytes.utf8(decoded).equals(text)
+                ? Pattern.compile(decoded, Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE)
+                : null;
         this.text = text.toByteArray();
         for (int i = 0; i < this.text.length; i++) {
             this.text[i] = lower(this.text[i]);
@@ -87,6 +96,9 @@ public final class KeySearch implements Predicate<Bytes> {
     }
 
     private boolean isIn(Bytes key) {
+        if (letters != null) {
+            return letters.matcher(key.toStringUtf8()).find();
+        }
         for (int start = 0; start + text.length <= key.length(); start++) {
             int equal = 0;
             while (equal < text.length && lower(key.at(start + equal)) == text[equal]) {

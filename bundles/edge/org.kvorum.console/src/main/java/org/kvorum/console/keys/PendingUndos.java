@@ -44,12 +44,18 @@ final class PendingUndos<P> {
         return token;
     }
 
-    /** Removes and returns a plan, if it is still there and was made for this prefix. */
+    /** Returns a plan, if it is still there and was made for this prefix. */
+    synchronized Optional<P> find(String token, Bytes prefix) {
+        return Optional.ofNullable(plans.get(token))
+                .filter(kept -> kept.prefix().equals(prefix))
+                .map(Kept::plan);
+    }
+
+    /** Like {@link #find}, and removes the plan. */
     synchronized Optional<P> take(String token, Bytes prefix) {
-        var found = Optional.ofNullable(plans.get(token))
-                .filter(kept -> kept.prefix().equals(prefix));
-        found.ifPresent(kept -> forget(token));
-        return found.map(Kept::plan);
+        var found = find(token, prefix);
+        found.ifPresent(_ -> forget(token));
+        return found;
     }
 
     private synchronized void forget(String token) {

@@ -81,6 +81,7 @@ public final class UndoAction implements AutoCloseable {
 
     /**
      * Responds with the preview for {@code prefix} at {@code time} or {@code revision}, or carries out {@code plan}.
+     * With {@code skip}, it only lists further changes of that plan.
      */
     public CompletableFuture<Json> respond(Query query) {
         var prefix = query.bytes("prefix");
@@ -89,18 +90,22 @@ public final class UndoAction implements AutoCloseable {
                     ConsoleException.BAD_REQUEST, "Enter a prefix. To undo all keys, use 'kvorumctl undo --all-keys'.");
         }
         var token = query.text("plan");
+        boolean writes = !token.isEmpty() && query.text("skip").isEmpty();
         Function<BlockingRpc, Json> step;
         if (token.isEmpty()) {
             var target = target(query);
             step = calls -> preview(calls, prefix, target);
+        } else if (writes) {
+            step = calls ->
+                    plans.take(token, prefix).map(undo -> undo.write(calls)).orElseGet(UndoAction::expired);
         } else {
-            step = calls -> write(calls, prefix, token);
+            long skip = Math.max(0, query.number("skip"));
+            step = _ ->
+                    plans.find(token, prefix).map(undo -> undo.planned(skip)).orElseGet(UndoAction::expired);
         }
         var keys = KeyRange.prefix(prefix);
         var request = new AdmissionRequest(
-                query.method(),
-                List.of(KeyAccess.read(keys)),
-                () -> RequestText.of(keys) + (token.isEmpty() ? " preview" : ""));
+                query.method(), List.of(KeyAccess.read(keys)), () -> RequestText.of(keys) + (writes ? "" : " preview"));
         return member.admit(request, query.caller(), () -> {
             var denied = member.users().auth().checkWrite(query.caller().lasting(), keys);
             return denied == null ? start(query.caller(), step) : RequestException.failed(denied);
@@ -164,7 +169,7 @@ public final class UndoAction implements AutoCloseable {
                 Undo.requirePast(at.time(), environment.clock().instant());
             }
             var undo = new UndoPreview(calls, prefix, target, planBytesMax);
-            return undo.planned().put("plan", plans.keep(prefix, undo, undo.heapBytes()));
+            return undo.planned(0).put("plan", plans.keep(prefix, undo, undo.heapBytes()));
         } catch (AdminException failure) {
             return refused(ConsoleException.sentence(failure.getMessage()));
         } catch (KvorumException error) {
@@ -172,10 +177,8 @@ public final class UndoAction implements AutoCloseable {
         }
     }
 
-    private Json write(BlockingRpc calls, Bytes prefix, String token) {
-        return plans.take(token, prefix)
-                .map(undo -> undo.write(calls))
-                .orElseGet(() -> refused("The preview has expired, or was already applied. Create a new one."));
+    private static Json expired() {
+        return refused("The preview has expired, or was already applied. Create a new one.");
     }
 
     static String sentences(KvorumException error) {

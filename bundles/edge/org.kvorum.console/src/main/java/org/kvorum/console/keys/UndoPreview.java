@@ -2,9 +2,11 @@
 package org.kvorum.console.keys;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.admin.AdminException;
 import org.kvorum.admin.BlockingRpc;
@@ -36,9 +38,16 @@ final class UndoPreview {
     /** The memory of a difference besides its keys and values. */
     private static final int DIFFERENCE_BYTES = 384;
 
+    /** The memory of a change besides its key. */
+    private static final int CHANGE_BYTES = 80;
+
     private final KeyRange keys;
     private final List<Difference> writes = new ArrayList<>();
     private final Tally planned = new Tally();
+
+    /** All planned changes, with the deletions first. */
+    private final List<Change> changes = new ArrayList<>();
+
     private final Tally skipped = new Tally();
     private final List<String> notes = new ArrayList<>();
     private final long revision;
@@ -64,10 +73,11 @@ final class UndoPreview {
         final Map<Action, Long> counts = new EnumMap<>(Action.class);
         final List<Change> first = new ArrayList<>();
 
-        /** Returns whether it keeps the change. */
-        boolean add(Change change) {
+        void add(Change change) {
             counts.merge(change.action(), 1L, Long::sum);
-            return first.size() < LISTED_MAX && first.add(change);
+            if (first.size() < LISTED_MAX) {
+                first.add(change);
+            }
         }
 
         void addAll(Tally other) {
@@ -96,6 +106,7 @@ final class UndoPreview {
                                 + " undo --prefix PREFIX --to-revision " + revision + "'");
             }
         });
+        changes.sort(Comparator.comparing(change -> change.action() != Action.DELETE));
         fromBackup = plan.fromBackup().getAsBoolean();
     }
 
@@ -110,16 +121,17 @@ final class UndoPreview {
 
     private void add(UndoStep step) {
         var change = change(step, step.writes() ? "" : "its lease no longer exists");
-        boolean kept = planned.add(change);
+        planned.add(change);
+        changes.add(change);
         if (step.writes()) {
             writes.add(step.difference());
             heapBytes += DIFFERENCE_BYTES
                     + bytesOf(step.difference().first())
                     + bytesOf(step.difference().second());
         } else {
-            kept |= skipped.add(change);
+            skipped.add(change);
         }
-        heapBytes += kept ? change.key().length() : 0;
+        heapBytes += CHANGE_BYTES + change.key().length();
     }
 
     private static long bytesOf(@Nullable KeyValue pair) {
@@ -133,8 +145,9 @@ final class UndoPreview {
                 reasonToSkip);
     }
 
-    Json planned() {
-        return report(new Json(), planned, notes);
+    /** Returns the counts, and the changes after the first ones. */
+    Json planned(long skip) {
+        return report(new Json(), planned, changes.stream().skip(skip).limit(LISTED_MAX), notes);
     }
 
     /** Estimates the memory of the plan. */
@@ -164,18 +177,18 @@ final class UndoPreview {
         var back = writer.revisionBefore().stream()
                 .mapToObj(before -> "To revert this, undo to revision " + before
                         + "; that also reverts later changes by other clients.");
-        return report(response, left, back.toList());
+        return report(response, left, left.first.stream(), back.toList());
     }
 
     /** Adds the counts and the first keys. After the writes, the keys that were not written come first. */
-    private Json report(Json response, Tally tally, List<String> sentences) {
+    private Json report(Json response, Tally tally, Stream<Change> listed, List<String> sentences) {
         return response.put("revision", revision)
                 .put("source", fromBackup ? "backup" : "history")
                 .put("restored", tally.counts.getOrDefault(Action.RESTORE, 0L))
                 .put("reverted", tally.counts.getOrDefault(Action.REVERT, 0L))
                 .put("deleted", tally.counts.getOrDefault(Action.DELETE, 0L))
                 .put("skipped", tally.counts.getOrDefault(Action.SKIP, 0L))
-                .put("changes", tally.first.stream().map(Change::json).toList())
+                .put("changes", listed.map(Change::json).toList())
                 .put("notes", sentences);
     }
 }

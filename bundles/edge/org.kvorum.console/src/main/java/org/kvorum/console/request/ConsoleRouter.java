@@ -52,7 +52,11 @@ public final class ConsoleRouter {
         }
         var parameters = new TreeMap<String, String>();
         request.query().forEach((name, values) -> parameters.put(name, values.get(0)));
-        return sessions.identify(request, route.method())
+        // A page asks for this when a change depends on the response.
+        var current = parameters.containsKey("linearizable")
+                ? member.linearizableRead()
+                : CompletableFuture.<Void>completedFuture(null);
+        return current.thenCompose(_ -> sessions.identify(request, route.method()))
                 .thenCompose(caller ->
                         admitted(route, new Query(route.method(), parameters, caller), query -> anywhere(route, query)))
                 .handle((json, failure) -> failure == null
@@ -84,6 +88,9 @@ public final class ConsoleRouter {
         var request = AdmissionRequest.withoutKeys(
                 query.method(), route.writes() ? query.parameters().toString() : "");
         var call = Objects.requireNonNull(query.caller().call());
+        if (!route.writes()) {
+            call.markMonitoring();
+        }
         return CompletableFuture.completedFuture(query.caller())
                 .thenCompose(caller -> route.admitsItself() ? action.get() : member.admit(request, caller, action))
                 .whenComplete((json, failure) -> {

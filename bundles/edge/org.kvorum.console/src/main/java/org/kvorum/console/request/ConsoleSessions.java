@@ -10,7 +10,6 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.command.KeyPermission;
 import org.kvorum.settings.Setting;
 import org.kvorum.spi.auth.Tokens;
 import org.kvorum.spi.web.WebRequest;
@@ -45,7 +44,7 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
     public Json describe(Caller caller) {
         var auth = member.users().auth();
         var roles = auth.rolesOf(caller.username());
-        boolean known = auth.checkUser(caller) == null && auth.checkLogin(caller) == null && roles.isPresent();
+        boolean known = auth.checkUser(caller) == null && isCurrent(caller) && roles.isPresent();
         boolean valid = known || !auth.isEnabled();
         boolean root = valid && auth.checkRoot(caller) == null;
         var session = new Json()
@@ -63,9 +62,18 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
         return session;
     }
 
+    /** A signed token is for one auth revision. With a later one, the user can read and write no keys. */
+    private boolean isCurrent(Caller caller) {
+        var auth = member.users().auth();
+        long revision = auth.revision();
+        return caller.token().isEmpty()
+                || revision <= auth.identify(caller.token(), "").authRevision();
+    }
+
     private Json self() {
         return new Json()
                 .put("id", Long.toHexString(member.memberId()))
+                .put("learner", member.status().learner())
                 .put("name", services.settings().get(Setting.NAME));
     }
 
@@ -74,14 +82,7 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
         roles.stream()
                 .flatMap(role -> member.users().auth().permissionsOf(role).orElse(List.of()).stream())
                 .distinct()
-                .forEach(permission -> {
-                    int type = permission.type();
-                    list.add(new Json()
-                            .put("key", Base64Text.encode(permission.keys().key()))
-                            .put("end", Base64Text.encode(permission.keys().rangeEnd()))
-                            .put("read", type == KeyPermission.READ || type == KeyPermission.READ_WRITE)
-                            .put("write", type == KeyPermission.WRITE || type == KeyPermission.READ_WRITE));
-                });
+                .forEach(permission -> list.add(UserList.json(permission)));
         return list;
     }
 }

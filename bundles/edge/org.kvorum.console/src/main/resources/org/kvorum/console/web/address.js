@@ -30,7 +30,11 @@ export function go(page, parameters) {
   location.hash = address(page, parameters);
 }
 
-/** The same without an entry in the history, for filters that change while one types. */
+/**
+ * The same without an entry in the history, for fields that change while one types. The page gets the address at once,
+ * because it would otherwise overwrite the characters that are typed meanwhile.
+ */
 export function refine(page, parameters) {
-  location.replace(address(page, parameters));
+  history.replaceState(null, '', address(page, parameters));
+  window.dispatchEvent(new Event('hashchange'));
 }

@@ -4,6 +4,10 @@ export * from './bytes.js';
 
 const TOKEN = 'kvorum-token';
 const UNAUTHORIZED = 401;
+const NOT_FOUND = 404;
+/** A member that hangs keeps its connections, so each request gives up after some time. */
+const TIMEOUT_MILLIS = 60_000;
+const UNREACHABLE = 'The member is unreachable.';
 
 /** The errors of etcd that people meet, each with what to do. */
 const ADVICE = [
@@ -28,7 +32,7 @@ const ADVICE = [
 
 /** Returns the text of an error as a sentence, without the names of the protocol. */
 export function sentence(error) {
-  const technical = /^(rpc error: code = \w+ desc = |etcdserver: |mvcc: |auth: )+/;
+  const technical = /^(rpc error: code = \w+ desc = |etcdserver: |mvcc: |auth: |context (?=deadline))+/;
   const advice = technical.test(error) && ADVICE.find(([pattern]) => pattern.test(error))?.[1];
   const text = advice || error.replace(technical, '').trim() || 'The member rejected the request';
   return text[0].toUpperCase() + text.slice(1) + (/[.?]$/.test(text) ? '' : '.');
@@ -39,6 +43,11 @@ export class Failure extends Error {
   constructor(message, status) {
     super(sentence(message));
     this.status = status;
+  }
+
+  /** Whether a change may have taken effect, and the same request may succeed later. */
+  get transient() {
+    return [0, 502, 503, 504].includes(this.status) || this.message.includes('timed out');
   }
 }
 
@@ -58,7 +67,7 @@ async function connected(step, signal) {
     return await step;
   } catch (failure) {
     const given = signal?.aborted && signal.reason.name !== 'TimeoutError';
-    throw given ? failure : new Failure('The member is unreachable.', 0);
+    throw given ? failure : new Failure(UNREACHABLE, 0);
   }
 }
 
@@ -78,42 +87,63 @@ async function call(path, options) {
   if (response.ok) {
     return response;
   }
-  const text = (await response.text()).trim();
+  const text = (await connected(response.text(), options.signal)).trim();
+  if (response.status === NOT_FOUND && text === '404 page not found') {
+    throw new Failure('The console of this member has not started yet.', 503);
+  }
   const json = response.headers.get('Content-Type')?.includes('json') ? JSON.parse(text) : {};
   throw refusal(json.message ?? json.error?.message ?? text, response.status);
 }
 
 const query = parameters => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== undefined));
 
-/** Reads data of the console. A member that hangs keeps its connections, so this gives up after some milliseconds. */
-export async function data(name, parameters = {}, given = undefined, timeout = 60_000) {
-  const signal = AbortSignal.any([AbortSignal.timeout(timeout), given].filter(Boolean));
+const within = (millis, signal) =>
+  AbortSignal.any([Number.isFinite(millis) && AbortSignal.timeout(millis), signal].filter(Boolean));
+
+/**
+ * Reads data of the console. With the parameter `linearizable`, they include all acknowledged changes.
+ * @param {string} name
+ * @param {object} [parameters]
+ * @param {AbortSignal} [given]
+ * @param {number} [timeout]
+ */
+export async function data(name, parameters = {}, given = undefined, timeout = TIMEOUT_MILLIS) {
+  const signal = within(timeout, given);
   return connected((await call(`data/${name}?${query(parameters)}`, {signal})).json(), signal);
 }
 
-/** Carries out an action of the console. */
-export async function action(name, parameters = {}) {
-  return connected((await call(`action/${name}?${query(parameters)}`, {method: 'POST'})).json());
+/** Carries out an action of the console. Some take hours. */
+export async function action(name, parameters = {}, signal = undefined) {
+  return connected((await call(`action/${name}?${query(parameters)}`, {method: 'POST', signal})).json(), signal);
 }
 
-const post = (method, body, signal) =>
+const post = (method, body, signal, headers = {}) =>
   call(`v3/${method}`, {
     method: 'POST',
-    headers: {'Content-Type': 'application/json'},
+    headers: {'Content-Type': 'application/json', ...headers},
     body: JSON.stringify(body),
     signal,
   });
 
 /** Calls a method of etcd, such as 'kv/range'. */
-export async function member(method, body = {}, signal = undefined) {
+export async function member(method, body = {}, given = undefined, timeout = TIMEOUT_MILLIS) {
+  const signal = within(timeout, given);
   return connected((await post(method, body, signal)).json(), signal);
 }
 
-/** Calls a method of etcd with many answers, and yields each one. */
-export async function* stream(method, body, signal) {
-  const reader = (await post(method, body, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+/** Calls a method of etcd with many answers, and yields each one. Gives up after `silence()` milliseconds. */
+export async function* stream(method, body, given, {headers = {}, silence = () => Infinity} = {}) {
+  const end = new AbortController();
+  const signal = AbortSignal.any([end.signal, given].filter(Boolean));
+  const inTime = step => {
+    const giveUp = () => end.abort(new DOMException(UNREACHABLE, 'TimeoutError'));
+    const timer = Number.isFinite(silence()) ? setTimeout(giveUp, silence()) : undefined;
+    return step.finally(() => clearTimeout(timer));
+  };
   try {
-    for (let rest = '', part; !(part = await connected(reader.read(), signal)).done; ) {
+    const response = await inTime(post(method, body, signal, headers));
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    for (let rest = '', part; !(part = await inTime(connected(reader.read(), signal))).done; ) {
       const lines = (rest + part.value).split('\n');
       rest = lines.pop();
       for (const answer of lines.filter(line => line.trim()).map(line => JSON.parse(line))) {
@@ -124,7 +154,6 @@ export async function* stream(method, body, signal) {
       }
     }
   } finally {
-    // This fails only if the stream has failed, which was reported above.
-    reader.cancel().catch(() => {});
+    end.abort();
   }
 }

@@ -2,9 +2,10 @@
 // The frame around the pages: the menu, the login, and the facts that all pages share.
 import {html, nothing} from 'lit';
 import {address, go, parse} from './address.js';
-import {data, login, member} from './api.js';
-import {changes, may, publish, state} from './state.js';
-import {Part, empty, failed, fieldsOf, icon, iconButton, loading, notice} from './ui.js';
+import {action, data, login, member} from './api.js';
+import {jobNotice} from './jobs.js';
+import {endLogin, forgetUser, may, publish, state} from './state.js';
+import {Part, ask, count, empty, failed, fieldsOf, icon, iconButton, loading, notice, tell} from './ui.js';
 import {isOutdated, verdictOf} from './verdict.js';
 
 /** The module of a page has its name, and is not loaded before the first paint. It exports the class of the page. */
@@ -32,12 +33,14 @@ const THEME = 'kvorum-theme';
 
 class Console extends Part {
   static properties = {route: {state: true}, menu: {state: true}, switching: {state: true}};
-  static follows = ['session', 'cluster', 'health', 'lost', 'drafts', 'theme'];
+  static follows = ['session', 'cluster', 'health', 'lost', 'drafts', 'jobs', 'messages', 'theme'];
 
   /** The element of the page that is open. */
   #shown;
   /** The names of the pages whose module has failed to load. */
   #broken = new Set();
+  /** The login form, while it is shown. */
+  #form;
 
   start() {
     this.textContent = '';
@@ -52,8 +55,7 @@ class Console extends Part {
     });
     window.addEventListener('login-needed', () => this.run(() => this.identify()));
     window.addEventListener('keydown', event => this.shortcut(event));
-    window.addEventListener('beforeunload', event => state.drafts.size && event.preventDefault());
-    changes.addEventListener('session', () => this.follow());
+    window.addEventListener('beforeunload', event => (state.drafts.size || state.jobs.size) && event.preventDefault());
     this.repeat(() => this.probe(), SESSION_MILLIS);
     // A browser does not try again to load a module, and the member may be gone when its page is opened.
     setTimeout(() => PAGES.forEach(page => this.load(page)), PREFETCH_MILLIS);
@@ -65,6 +67,7 @@ class Console extends Part {
     } catch (failure) {
       publish('cluster', undefined);
       publish('health', undefined);
+      this.follow();
       throw failure;
     }
   }
@@ -83,7 +86,26 @@ class Console extends Part {
     }
     if (JSON.stringify(session) !== JSON.stringify(state.session)) {
       publish('session', session);
+      // If a login has expired, a certificate must not take over and discard its edits unasked.
+      this.switching = session.byCertificate && this.isNewUser && state.drafts.size > 0;
+      session.valid && !this.switching ? this.admit() : endLogin();
+      this.#shown = undefined;
+      this.follow();
     }
+  }
+
+  get isNewUser() {
+    return Boolean(state.session.user && state.owner) && state.session.user !== state.owner;
+  }
+
+  /** Shows the pages to the user of the session. */
+  admit() {
+    if (this.isNewUser) {
+      forgetUser();
+      this.follow();
+    }
+    state.owner = state.session.user || state.owner;
+    this.switching = false;
   }
 
   /** Reads the shared facts for the current user. Facts that cannot be renewed are not shown as if they were true. */
@@ -96,12 +118,13 @@ class Console extends Part {
           publish('health', undefined);
         }
       } catch (failure) {
-        publish(name, undefined);
+        if (!request.aborted) {
+          publish(name, undefined);
+        }
         throw failure;
       }
     };
-    this.#shown = undefined;
-    if (state.session.valid) {
+    if (state.session?.valid) {
       this.repeat(renew('cluster', () => ({seen: state.cluster?.tag})), 0, signal);
       this.repeat(renew('health', () => ({})), HEALTH_MILLIS, signal);
     }
@@ -138,13 +161,30 @@ class Console extends Part {
       login.token = '';
       login.token = (await member('auth/authenticate', given)).token;
       await this.identify();
-      this.switching = false;
     });
   }
 
-  logOut() {
+  async logOut() {
+    const edits = count(state.drafts.size, 'unsaved edit');
+    const content = html`<p>Discards ${edits}: ${[...state.drafts.keys()].join(', ')}</p>`;
+    if (state.drafts.size && !(await ask({title: 'Log out', content, action: 'Log out', danger: true}))) {
+      return;
+    }
+    const ending = action('logout', {}, AbortSignal.timeout(TIMEOUT_MILLIS));
+    // The tab is cleared at once, whatever the member does.
     login.token = '';
-    location.reload();
+    forgetUser();
+    publish('session', {...state.session, valid: false, user: '', certificate: ''});
+    this.follow();
+    const valid = where =>
+      tell(`Your token may stay valid on ${where} until it expires or your password changes.`, true);
+    try {
+      const {remained} = await ending;
+      remained.length && valid(remained.join(', '));
+    } catch (failure) {
+      failure.status === 401 || valid('the members');
+    }
+    this.run(() => this.identify());
   }
 
   paint(theme) {
@@ -167,13 +207,13 @@ class Console extends Part {
           ${certificate && !valid
             ? `Your certificate names ${certificate}, which is not a user of this cluster.`
             : `This is the console of ${member.name}. Your permissions determine what it shows.`}
-          ${state.drafts.size ? 'Your unsaved edits are kept.' : ''}
+          ${state.drafts.size ? `Unsaved edits are kept${state.owner ? ` if ${state.owner} logs in again` : ''}.` : ''}
         </p>
         <label>User <input name="name" autocomplete="username" required autofocus></label>
         <label>Password <input name="password" type="password" autocomplete="current-password"></label>
-        ${this.notice()}
+        ${this.failure || this.lost ? notice('bad', this.failure || this.lost) : ''}
         <button class="main" ?disabled=${this.busy}>Log in</button>
-        ${valid ? html`<button type="button" @click=${() => (this.switching = false)}>Cancel</button>` : ''}
+        ${valid ? html`<button type="button" @click=${this.admit}>Cancel</button>` : ''}
       </form>
     </main>`;
   }
@@ -186,7 +226,8 @@ class Console extends Part {
           ? empty('lock', 'Only for administrators', 'This page needs the role root.')
           : empty('circle-help', 'Page not found', 'Choose one from the menu.')}`;
     }
-    const wrong = [this.route.query.revision, this.route.query.from].find(text => text && !REVISION.test(text));
+    const {revision, from, until} = this.route.query;
+    const wrong = [revision, from, until].find(text => text && !REVISION.test(text));
     if (wrong) {
       return html`<h1>${page.title}</h1>${failed(`Invalid revision ${wrong} in the URL. Use a positive integer.`)}`;
     }
@@ -198,7 +239,8 @@ class Console extends Part {
       this.load(page);
       return loading();
     }
-    if (this.#shown?.localName !== tag) {
+    // A page that has left the document has ended its requests.
+    if (this.#shown?.localName !== tag || this.#shown.signal?.aborted) {
       this.#shown = document.createElement(tag);
       window.scrollTo(0, 0);
     }
@@ -262,14 +304,25 @@ class Console extends Part {
     if (changed.has('lost')) {
       publish('lost', Boolean(this.lost));
     }
-    document.title = [this.route.query.key, this.page?.title, 'Kvorum'].filter(Boolean).join(' · ');
+    const form = this.querySelector('.login');
+    if (form && form !== this.#form) {
+      form.querySelector('input').focus();
+    }
+    this.#form = form;
+    document.title = [!form && this.route.query.key, this.page?.title, 'Kvorum'].filter(Boolean).join(' · ');
   }
 
   render() {
     const {session} = state;
-    if (session && (!session.valid || this.switching)) {
-      return this.loginForm();
-    }
+    const toast = ({text, failed, dismiss}) => html`<p>${text}${failed ? iconButton('x', 'Dismiss', dismiss) : ''}</p>`;
+    return html`${session && (!session.valid || this.switching) ? this.loginForm() : this.frame()}
+      <div class="toasts" role="status">${state.messages.map(toast)}</div>
+      <!-- loads the icons of errors while the member is still reachable -->
+      <span class="unseen">${icon('circle-alert')}${icon('x')}</span>`;
+  }
+
+  frame() {
+    const {session} = state;
     const verdict = verdictOf(state);
     return html`<header class="side ${this.menu ? 'open' : ''}">
         <a class="brand" href="#/"><img src="icon.svg" alt="">Kvorum</a>
@@ -278,10 +331,8 @@ class Console extends Part {
           @click=${() => (this.menu = !this.menu)}>${icon(this.menu ? 'x' : 'menu')}</button>
         ${session ? html`<nav aria-label="Pages">${this.links()}</nav>${this.account()}` : ''}
       </header>
-      <main>${this.when(session, () => html`${this.limits()}${this.drafts()}${this.content()}`)}</main>
-      <div class="toasts" role="status"></div>
-      <!-- loads the icon of errors while the member is still reachable -->
-      <span class="unseen">${icon('circle-alert')}</span>`;
+      <main>${this.when(session, () =>
+        html`${this.limits()}${this.drafts()}${[...state.jobs].map(jobNotice)}${this.content()}`)}</main>`;
   }
 }
 

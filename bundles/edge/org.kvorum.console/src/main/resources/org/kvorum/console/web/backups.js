@@ -1,44 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {data, decode, stream} from './api.js';
+import {isRunning, startJob} from './jobs.js';
 import {state} from './state.js';
-import {Part, ago, badge, bar, capital, clock, count, empty, heading, icon, measured, notice, number} from './ui.js';
-import {panel, save, size, table, tell, tile, time} from './ui.js';
+import {Part, ago, badge, capital, clock, count, empty, heading, icon, measured, notice, number} from './ui.js';
+import {panel, save, size, table, tile, time} from './ui.js';
 import './undo.js';
 
 const RENEWAL = 5000;
 const SNAPSHOTS_MAX = 10;
+/** A member may prepare a large snapshot for some time. */
+const SILENCE_MILLIS = 300_000;
 
 const revision = value => (value === undefined ? '?' : number(value));
 
 /** The recovery window, the download of a snapshot, and the undo of a prefix. */
 export default class Backups extends Part {
-  static properties = {backup: {state: true}, received: {state: true}};
+  static properties = {backup: {state: true}};
+  static follows = ['jobs'];
 
   start() {
     this.repeat(async signal => (this.backup = await data('backups', {}, signal)), RENEWAL);
   }
 
   /** Saves nothing unless the database has come to its end, followed by its hash. */
-  async download() {
-    this.received = {bytes: 0, fraction: 0};
-    await this.run(async () => {
+  download() {
+    startJob({title: 'The download of a snapshot', id: 'snapshot'}, async (signal, report) => {
       const parts = [];
+      let bytes = 0;
       let ends = 0;
-      for await (const {blob, remaining_bytes: rest = 0} of stream('maintenance/snapshot', {}, this.signal)) {
+      const answers = stream('maintenance/snapshot', {}, signal, {silence: () => SILENCE_MILLIS});
+      for await (const {blob, remaining_bytes: rest = 0} of answers) {
         // The browser keeps large blobs on its disk.
         parts.push(new Blob([decode(blob)]));
-        const bytes = this.received.bytes + parts.at(-1).size;
-        this.received = {bytes, fraction: bytes / (bytes + Number(rest))};
+        bytes += parts.at(-1).size;
+        report(`Received ${size(bytes)}.`, bytes / (bytes + Number(rest)));
         ends += Number(rest) ? 0 : 1;
       }
       if (ends < 2) {
         throw new Error('The snapshot is not complete, so it was not saved. Try again.');
       }
       save(`snapshot-${time(Date.now()).replace(/[ :]/g, '-')}.db`, parts);
-      tell(`Saved a snapshot of ${size(this.received.bytes)}`);
+      return `Saved a snapshot of ${size(bytes)}`;
     });
-    this.received = undefined;
   }
 
   tiles({target, writer, lagMillis, lastSnapshot, lastVerification, problems}) {
@@ -103,10 +107,8 @@ export default class Backups extends Part {
   }
 
   render() {
-    const {received} = this;
-    const download = received
-      ? html`<span>Received ${size(received.bytes)}${bar('Download progress', received.fraction)}</span>`
-      : html`<button @click=${this.download}>${icon('download')}Download a snapshot</button>`;
+    const download = html`<button ?disabled=${isRunning('snapshot')} @click=${this.download}>
+      ${icon('download')}Download a snapshot</button>`;
     const off = html`No member has <code>--backup-to</code>, so only the history since the last compaction can be
       restored, and only while the cluster is running.`;
     return html`${heading('Backups', 'Point-in-time recovery, for a prefix or for the entire cluster.', download)}

@@ -13,6 +13,24 @@ const seconds = value => `${number(value)} s`;
 const remaining = ({id, ttl, remaining}) =>
   remaining >= 0 ? html`${seconds(remaining)}${bar(`Remaining TTL of lease ${id}`, remaining / ttl)}` : '–';
 
+/** Returns the parts of a question before a lease is revoked. `check` throws if there is no longer a reason for it. */
+export const revocation = (id, text, check = () => {}) => ({
+  danger: true,
+  anyway: 'Revoke with whatever keys it has now',
+  look: async signal => {
+    await check(signal);
+    const {exists, keys, count} = await data('lease', {id, linearizable: true}, signal);
+    if (!exists) {
+      throw new Error('This lease has expired or was revoked.');
+    }
+    return {keys, count};
+  },
+  content: ({keys, count: total}) => html`<p>Revokes the lease <code>${id}</code>, and deletes its
+      ${count(total, 'key')} at once. ${text} ${keys.length < total ? `These are the first ${keys.length}.` : ''}</p>
+    <div class="limited">${table('Keys', ['Key'], keys.map(key => html`<tr><td class="mono">${nameOf(key)}</td></tr>`))}
+    </div>`,
+});
+
 /** All leases in pages, or the one with the `id` in the address. */
 export default class Leases extends Part {
   static properties = {answer: {state: true}};
@@ -28,12 +46,11 @@ export default class Leases extends Part {
     }
   }
 
-  revoke(lease) {
-    const content = html`<p>Deletes its ${count(lease.count, 'key')} at once. Its owner may continue as if it still held
-      the lease.</p>`;
-    ask({title: `Revoke lease ${lease.id}`, content, action: 'Revoke', danger: true}, async () => {
-      await member('lease/revoke', {ID: leaseId(lease.id)});
-      tell('Lease revoked');
+  revoke({id}) {
+    const text = 'Its owner may continue as if it still held the lease.';
+    ask({title: `Revoke lease ${id}`, action: 'Revoke', ...revocation(id, text)}, async (_, {facts}) => {
+      await member('lease/revoke', {ID: leaseId(id)});
+      tell(`Revoked the lease, with ${count(facts.count, 'key')}`);
     });
   }
 
@@ -42,7 +59,7 @@ export default class Leases extends Part {
       return html`<div class="panel">${empty('timer', 'Lease not found', 'It may have expired.')}</div>`;
     }
     const whole = !lease.partly && lease.keys.length === lease.count;
-    const revocable = may.administer || (whole && lease.keys.every(key => may.write(decode(key))));
+    const revocable = may.act || (may.change && whole && lease.keys.every(key => may.write(decode(key))));
     const rows = lease.keys.map(key => html`<tr><td>${keyLink(nameOf(key))}</td></tr>`);
     return html`${panel(
         html`Lease <code>${lease.id}</code>`,

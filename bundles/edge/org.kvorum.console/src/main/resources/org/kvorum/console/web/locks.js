@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {address} from './address.js';
-import {data, decode, leaseId, member, nameOf, read} from './api.js';
+import {data, decode, encode, leaseId, member, nameOf} from './api.js';
+import {revocation} from './leases.js';
 import {may} from './state.js';
-import {Part, ask, empty, heading, leaseLink, notice, number, revisionLink, table, tell} from './ui.js';
+import {Part, ask, count, empty, heading, keyLink, leaseLink, notice, number, revisionLink, table, tell} from './ui.js';
 import {preview} from './value.js';
 
 const RENEWAL = 2000;
@@ -19,41 +20,58 @@ export default class Locks extends Part {
 
   async renew(signal) {
     const list = await data('locks', {}, signal);
-    for (const {name, keys: [holder]} of list.locks) {
-      holder.line = holder.value && (await preview(decode(holder.value), read(`${nameOf(name)}/${holder.lease}`)));
+    for (const {keys: [holder]} of list.locks) {
+      holder.line = holder.value && (await preview(decode(holder.value), decode(holder.key)));
     }
     this.list = list;
   }
 
-  release(name, lease) {
-    const content = html`<p>Revokes the lease <code>${lease}</code> with all its keys. The next client gets the lock,
-      although the holder may continue as if it still held it.</p>`;
-    ask({title: `Release ${name}`, content, action: 'Release', danger: true}, async () => {
-      await member('lease/revoke', {ID: leaseId(lease)});
-      tell(`Released ${name}`);
+  release(name, holder) {
+    const key = encode(decode(holder.key));
+    const gone = () => new Error('This client no longer holds the lock, so nothing was done.');
+    const check = async signal => {
+      const {kvs} = await member('kv/range', {key, keys_only: true}, signal);
+      if (Number(kvs?.[0].create_revision) !== holder.revision) {
+        throw gone();
+      }
+    };
+    const text = 'The next client gets the lock, although the holder may continue as if it still held it.';
+    ask({title: `Release ${name}`, action: 'Release', ...revocation(holder.lease, text, check)}, async (_, {facts}) => {
+      // A revocation can have no condition, so this decides whether the client is still the holder.
+      const compare = [{key, target: 'CREATE', result: 'EQUAL', create_revision: holder.revision}];
+      if (!(await member('kv/txn', {compare, success: [{request_delete_range: {key}}]})).succeeded) {
+        throw gone();
+      }
+      await member('lease/revoke', {ID: leaseId(holder.lease)}).then(
+        () => tell(`Released ${name}, and deleted ${count(facts.count - 1, 'other key')} of its lease`),
+        failure => tell(`Released ${name}, but failed to revoke lease ${holder.lease}. ${failure.message}`, true),
+      );
     });
   }
 
   row(lock) {
-    const [holder, ...waiting] = lock.keys;
+    const [holders, waiting] = [lock.keys.slice(0, lock.holders), lock.keys.slice(lock.holders)];
+    const [holder] = holders;
     const name = nameOf(lock.name);
-    const release = () => this.release(name, holder.lease);
+    const left = holder && lock.remaining >= 0 ? `${number(lock.remaining)} of ${number(lock.ttl)} s` : '–';
+    const leases = clients => clients.map(one => html`<div class="unbroken">${leaseLink(one.lease)}</div>`);
+    const release = html`<button class="danger" @click=${() => this.release(name, holder)}>Release</button>`;
     return html`<tr>
-      <td><a class="mono" href=${address('keys', {prefix: `${name}/`})}>${name}</a></td>
-      <td class="unbroken">${leaseLink(holder.lease)}<div class="quiet small">${holder.line}</div></td>
-      <td class="number">${revisionLink(holder.revision)}</td>
-      <td class="number">${lock.remaining >= 0 ? `${number(lock.remaining)} of ${number(lock.ttl)} s` : '–'}</td>
+      <td class="flowing"><a class="mono" href=${address('keys', {prefix: `${name}/`})}>${name}</a></td>
+      <td class="flowing">${holder
+        ? html`${leases(holders)}<div class="quiet small">${holder.line}</div>`
+        : html`<span class="quiet">None. Waits for</span> ${keyLink(nameOf(lock.waitsFor))}`}</td>
+      <td class="number">${revisionLink(lock.keys[0].revision)}</td>
+      <td class="number">${left}</td>
       <td class="unbroken">${waiting.length
-        ? html`<details>
-            <summary>${waiting.length} waiting</summary>${waiting.map(one => html`<div>${leaseLink(one.lease)}</div>`)}
-          </details>`
+        ? html`<details><summary>${waiting.length} waiting</summary>${leases(waiting)}</details>`
         : html`<span class="quiet">Empty</span>`}</td>
-      <td class="number">${may.administer ? html`<button class="danger" @click=${release}>Release</button>` : ''}</td>
+      <td class="number">${holder && may.act ? release : ''}</td>
     </tr>`;
   }
 
   content({locks, partly, more}) {
-    const columns = ['Name', 'Holder lease', '#Requested at revision', '#Lease expires in', 'Queue', '_Actions'];
+    const columns = ['Name', 'Holder', '#Requested at revision', '#Lease expires in', 'Queue', '_Actions'];
     const none = partly
       ? empty('lock', 'No locks that you can read', 'There may be locks on keys that you have no permission to read.')
       : empty('lock', more ? 'No lock was found' : 'No locks are held', 'Elections appear here too.');

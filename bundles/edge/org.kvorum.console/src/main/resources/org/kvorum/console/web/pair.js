@@ -1,15 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {address} from './address.js';
-import {data, decode, encode, hexadecimal, member, read} from './api.js';
-import {may, publish, state} from './state.js';
-import {Part, ask, button, empty, facts, icon, leaseLink, notice, number, revisionLink, save, size} from './ui.js';
-import {tell} from './ui.js';
+import {data, decode, encode, encodeForUrl, hexadecimal, member, read} from './api.js';
+import {keepDraft, may, state} from './state.js';
+import {Changed, Part, ask, button, empty, facts, icon, leaseLink, notice, number, pause, revisionLink} from './ui.js';
+import {save, size, tell} from './ui.js';
 import {views} from './value.js';
-import {comparison, timesOf} from './versions.js';
+import {comparison, pairBefore, timesOf} from './versions.js';
 
 const HISTORY = 'History';
-const LEASE_MILLIS = 2000;
+const RENEWAL = 1000;
+const WRITE_TIMEOUT_MILLIS = 15_000;
+/** So many later versions are read to find out whether a write without a response took effect. */
+const VERSIONS_MAX = 100;
+
+/** Returns the pair that has followed the one on which an edit is based, if the history still shows it. */
+async function successorOf(based, current) {
+  const version = Number(based?.version ?? 0) + 1;
+  let pair = current && Number(current.version) - version < VERSIONS_MAX ? current : undefined;
+  while (pair && Number(pair.version) > version) {
+    pair = await pairBefore(pair.key, pair.mod_revision);
+  }
+  return pair && (!based || pair.create_revision === based.create_revision) ? pair : undefined;
+}
 
 /** One key with its value: shows, changes and deletes it. */
 class Pair extends Part {
@@ -23,8 +36,10 @@ class Pair extends Part {
     view: {state: true},
     revealed: {state: true},
     lease: {state: true},
-    /** After a write that came too late: `theirs`, and its `differences` from the draft. */
+    /** After a write that came too late: `theirs`, its `differences` from the draft, and whether more is `unknown`. */
     conflict: {state: true},
+    /** Whether a write has had no response yet, although its request has ended. */
+    unanswered: {state: true},
   };
   static follows = ['drafts'];
 
@@ -32,113 +47,164 @@ class Pair extends Part {
     return read(this.name);
   }
 
-  /** The edit that is not saved: its `text` and `language`, and the pair on which it is `based`. */
+  /** The edit that is not saved: its `text`, its `language` if that is known, and the pair on which it is `based`. */
   get draft() {
     return this.revision ? undefined : state.drafts.get(this.name);
   }
 
-  keep(name, draft) {
-    draft ? state.drafts.set(name, draft) : state.drafts.delete(name);
-    publish('drafts', state.drafts);
+  /** The name of the key whose editor has had the focus. */
+  #focused;
+
+  start() {
+    // A browser does not try again to load a module, and the member may be gone when there is a conflict.
+    import('./difference.js').catch(console.error);
   }
 
   willUpdate(changed) {
     if (changed.has('name') || changed.has('revision')) {
-      this.found = this.view = undefined;
+      this.view = this.conflict = undefined;
       this.revealed = false;
-      this.load();
+      this.follow();
     }
   }
 
-  load() {
-    const signal = this.again();
-    const {key, revision} = this;
-    this.conflict = this.lease = undefined;
-    return this.run(async () => {
-      if (!may.read(key)) {
-        this.found = {unreadable: empty('lock', 'No permission to read this key')};
-        return;
-      }
-      if (revision && !(revision >= Math.max(1, state.cluster?.compacted ?? 1))) {
-        this.found = {unreadable: empty('history', 'This revision is not in the history', 'It may be compacted.')};
-        return;
-      }
-      const [{kvs: [pair] = []}] = await Promise.all([
-        member('kv/range', {key: encode(key), revision}, signal),
-        import('./editor.js'),
-      ]);
-      const [value, times] = pair
-        ? await Promise.all([views(decode(pair.value), key), timesOf([pair.mod_revision], signal)])
-        : [];
-      signal.throwIfAborted();
-      this.found = {pair, value, time: times?.[pair.mod_revision]};
-      if (pair?.lease && !revision) {
-        const id = hexadecimal(pair.lease);
-        this.repeat(async request => (this.lease = await data('lease', {id}, request)), LEASE_MILLIS, signal);
-      }
-    });
+  async updated() {
+    const name = this.draft && this.name;
+    if (name !== this.#focused) {
+      this.#focused = name;
+      await customElements.whenDefined('kvorum-editor');
+      this.draft && this.querySelector('kvorum-editor')?.focus();
+    }
   }
 
-  /** Carries out an operation, but only if the key is still as it was read. Returns the answer. */
-  unlessChanged(key, based, operation) {
-    return member('kv/txn', {
-      compare: [{key, target: 'MOD', result: 'EQUAL', mod_revision: based?.mod_revision ?? 0}],
-      success: [operation],
-      failure: [{request_range: {key}}],
-    });
+  follow() {
+    this.found = this.lease = undefined;
+    this.repeat(signal => this.renew(signal), RENEWAL, this.again());
+  }
+
+  async renew(signal) {
+    const {key, revision, found} = this;
+    await import('./editor.js');
+    signal.throwIfAborted();
+    if (!may.read(key)) {
+      this.found = {unreadable: empty('lock', 'No permission to read this key')};
+    } else if (!revision) {
+      const now = found && (await data('key', {key: encodeForUrl(key)}, signal));
+      if (!found || String(now.revision) !== String(found.pair?.mod_revision)) {
+        await this.load(signal);
+      }
+      const lease = this.found.pair?.lease;
+      this.lease = lease && (await data('lease', {id: hexadecimal(lease)}, signal));
+    } else if (!found && revision < state.cluster?.compacted) {
+      this.found = {unreadable: empty('history', 'This revision is not in the history', 'It may be compacted.')};
+    } else if (!found) {
+      await this.load(signal);
+    }
+  }
+
+  async load(signal) {
+    const {key, revision} = this;
+    const {kvs: [pair] = []} = await member('kv/range', {key: encode(key), revision}, signal);
+    const [value, times] = pair
+      ? await Promise.all([views(decode(pair.value), key), timesOf([pair.mod_revision], signal)])
+      : [];
+    signal.throwIfAborted();
+    this.found = {pair, value, time: times?.[pair.mod_revision]};
+  }
+
+  /** Carries out an operation, but only if the key is still as it was read. Returns that, and the key after it. */
+  async unlessChanged(key, based, operation) {
+    const read = {request_range: {key}};
+    const compare = [{key, target: 'MOD', result: 'EQUAL', mod_revision: based?.mod_revision ?? 0}];
+    const request = {compare, success: [operation, read], failure: [read]};
+    const {succeeded, responses} = await member('kv/txn', request, undefined, WRITE_TIMEOUT_MILLIS);
+    return {succeeded, current: responses.at(-1).response_range.kvs?.[0]};
+  }
+
+  /** Repeats a put until it gets a response, or its draft is no longer shown. It can succeed only once. */
+  async put(name, based, put) {
+    try {
+      for (;;) {
+        try {
+          return {...(await this.unlessChanged(put.key, based, {request_put: put})), repeated: this.unanswered};
+        } catch (failure) {
+          this.unanswered = failure.transient;
+          await pause(failure.transient ? RENEWAL : 0);
+          if (!failure.transient || !this.isConnected || name !== this.name || !this.draft) {
+            throw failure;
+          }
+        }
+      }
+    } finally {
+      this.unanswered = false;
+    }
   }
 
   write(based) {
     const {name, key, draft} = this;
+    const {drafts} = state;
     const put = {key: encode(key), value: encode(draft.text), ignore_lease: Boolean(based?.lease)};
     this.run(async () => {
-      const answer = await this.unlessChanged(put.key, based, {request_put: put});
-      if (answer.succeeded) {
-        tell('Saved');
+      const {succeeded, current, repeated} = await this.put(name, based, put);
+      // A browser also repeats a request by itself, so the change that has come first may be this one.
+      const isOurs = pair => pair && (pair.value ?? '') === put.value;
+      const holds = succeeded || isOurs(current);
+      const successor = holds ? current : await successorOf(based, current);
+      if (drafts !== state.drafts) {
+        return;
+      }
+      if (isOurs(successor)) {
+        tell(holds ? 'Saved' : 'Saved, but another client has changed the key since');
         // Text that was typed during the request is not saved yet.
-        const later = state.drafts.get(name);
-        const saved = {...based, mod_revision: answer.header.revision};
-        this.keep(name, later && later.text !== draft.text ? {...later, based: saved} : undefined);
-        await this.changed();
+        const later = drafts.get(name);
+        keepDraft(name, later && later.text !== draft.text ? {...later, based: holds ? current : based} : undefined);
+        this.changed();
       } else {
-        const theirs = answer.responses[0].response_range.kvs?.[0];
-        const differences = await comparison(key, [decode(theirs?.value), decode(put.value)], ['Theirs', 'Yours']);
-        this.conflict = name === this.name ? {theirs, differences} : undefined;
+        const differences = await comparison(key, [decode(current?.value), decode(put.value)], ['Theirs', 'Yours']);
+        const unknown = repeated && !successor;
+        this.conflict = name === this.name && this.draft ? {theirs: current, differences, unknown} : undefined;
       }
     });
   }
 
-  async deleteKey() {
+  deleteKey() {
     const content = html`<p><code>${this.name}</code></p><p>Its older values remain until the next compaction.</p>`;
     const {pair} = this.found;
-    await ask({title: 'Delete this key', content, action: 'Delete', danger: true}, async () => {
-      const {succeeded} = await this.unlessChanged(pair.key, pair, {request_delete_range: {key: pair.key}});
-      await this.changed();
-      if (!succeeded) {
-        throw new Error('Another client has changed this key in the meantime, so it was not deleted.');
+    const request = {key: pair.key};
+    const question = {title: 'Delete this key', content, action: 'Delete', danger: true};
+    ask({...question, anyway: 'Delete whatever it holds now'}, async (_, {anyway}) => {
+      const {succeeded, current} = anyway
+        ? {succeeded: (await member('kv/deleterange', request)).deleted}
+        : await this.unlessChanged(pair.key, pair, {request_delete_range: request});
+      if (current) {
+        throw new Changed('Another client has changed this key in the meantime, so it was not deleted.');
       }
-      tell('Deleted');
+      this.changed();
+      tell(succeeded ? 'Deleted' : 'The key was deleted already');
     });
   }
 
   changed() {
-    this.dispatchEvent(new Event('changed'));
-    return this.load();
+    if (this.isConnected) {
+      this.conflict = undefined;
+      this.dispatchEvent(new Event('changed'));
+      this.follow();
+    }
   }
 
-  async edit({text, language}) {
-    this.keep(this.name, {text, language, based: this.found.pair});
-    await this.updateComplete;
-    this.querySelector('kvorum-editor').focus();
+  edit({text, language}) {
+    keepDraft(this.name, {text, language: text ? language : undefined, based: this.found.pair});
   }
 
   discard() {
-    this.keep(this.name, undefined);
-    this.load();
+    keepDraft(this.name, undefined);
+    this.conflict = undefined;
+    this.failure = '';
   }
 
-  conflictView({theirs, differences}) {
-    const text = `Another client has ${theirs ? 'changed' : 'deleted'} this key in the meantime. Nothing was written.`;
+  conflictView({theirs, differences, unknown}) {
+    const outcome = unknown ? 'Your value may have been saved before that: see History.' : 'Nothing was written.';
+    const text = `Another client has ${theirs ? 'changed' : 'deleted'} this key in the meantime. ${outcome}`;
     const unleased = this.draft?.based?.lease && !theirs?.lease;
     const warning = unleased ? notice('warn', 'The key no longer has a lease. Your value would never expire.') : '';
     return html`<div class="body">${notice('bad', text)}${warning}${differences}</div>
@@ -149,17 +215,36 @@ class Pair extends Part {
       </div>`;
   }
 
+  /** The draft stays within reach whatever happens to its key or to the permissions. */
   editor(draft) {
-    const typed = ({target}) => this.keep(this.name, {...draft, text: target.value, problem: target.problem});
+    const languageOf = text => draft.language ?? (/^\s*[[{]/.test(text) ? 'json' : 'text');
+    const typed = async ({target}) => {
+      const {name} = this;
+      keepDraft(name, {...draft, text: target.value});
+      // The editor gets its language with the update.
+      await this.updateComplete;
+      name === this.name && this.draft && keepDraft(name, {...this.draft, problem: target.problem});
+    };
+    const permitted = may.read(this.key) && may.write(this.key);
+    const overtaken = permitted && this.found && this.found.pair?.mod_revision !== draft.based?.mod_revision;
     return html`<div class="body">
-        <kvorum-editor .label=${'New value'} .language=${draft.language} .value=${draft.text}
+        <kvorum-editor .label=${'New value'} .language=${languageOf(draft.text)} .value=${draft.text}
           @input=${typed}></kvorum-editor>
         ${draft.problem ? notice('warn', draft.problem) : ''}
+        ${overtaken && !this.busy ? notice('warn', 'The key has changed since you began. Save shows both values.') : ''}
+        ${this.unanswered ? notice('warn', 'No response yet. Finding out whether the value was saved…') : ''}
+        ${permitted ? '' : notice('bad', 'You no longer have the permission to save this key.')}
       </div>
       <div class="foot">
-        <button class="main" id="save" ?disabled=${this.busy} @click=${() => this.write(draft.based)}>Save</button>
+        <button class="main" id="save" ?disabled=${this.busy || !permitted} @click=${() => this.write(draft.based)}>
+          Save</button>
         <button @click=${this.discard}>Discard</button>
+        ${button('download', 'Download my edit', () => save('value', [draft.text]))}
       </div>`;
+  }
+
+  history(pair) {
+    return html`<kvorum-versions .key=${encode(this.key)} .pair=${pair}></kvorum-versions>`;
   }
 
   reader({pair, value}) {
@@ -172,7 +257,7 @@ class Pair extends Part {
       </div>
       <div class="body">
         ${chosen === HISTORY
-          ? html`<kvorum-versions .pair=${pair}></kvorum-versions>`
+          ? this.history(pair)
           : html`<kvorum-editor .readOnly=${true} .language=${shown.language} .value=${shown.text}>
             </kvorum-editor>`}
       </div>`;
@@ -195,15 +280,18 @@ class Pair extends Part {
   }
 
   missing() {
-    const create = () => this.edit({text: '', language: 'text'});
+    const create = () => this.edit({text: ''});
+    const shown = this.view === HISTORY;
     return html`${empty('file', this.revision ? 'This key did not exist at this revision' : 'This key does not exist')}
-      ${!this.revision && may.write(this.key)
-        ? html`<div class="foot">${button('plus', 'Create it', create, 'main')}</div>`
-        : ''}`;
+      ${shown ? html`<div class="body">${this.history()}</div>` : ''}
+      <div class="foot">
+        ${!this.revision && may.write(this.key) ? button('plus', 'Create it', create, 'main') : ''}
+        ${shown ? '' : button('history', HISTORY, () => (this.view = HISTORY))}
+      </div>`;
   }
 
   facts({pair, value, time}) {
-    const {exists, remaining} = this.lease ?? {};
+    const {exists, remaining} = this.lease || {};
     const left = exists === false ? ', expired' : remaining >= 0 ? `, ${number(remaining)} s left` : '';
     return facts([
       ['Content', `${value.kind}, ${size(decode(pair.value).length)}`],
@@ -224,6 +312,7 @@ class Pair extends Part {
   }
 
   render() {
+    const {found, draft, conflict} = this;
     const current = html`<a class="button" href=${address('keys', {key: this.name})}>Current value</a>`;
     const watch = html`<a class="button" href=${address('watch', {prefix: this.name})}>${icon('radio')}Watch</a>`;
     return html`<div class="head">
@@ -231,12 +320,10 @@ class Pair extends Part {
         ${may.readPrefix(this.key) ? watch : ''}
       </div>
       ${this.revision ? notice('info', `You are viewing this key at revision ${this.revision}.`, current) : ''}
-      ${this.when(this.found, found => {
-        const {draft, conflict} = this;
-        const rest = () => (draft ? this.editor(draft) : found.pair ? this.content(found) : this.missing());
-        const known = found.pair ? this.facts(found) : '';
-        return found.unreadable ?? html`${known}${conflict ? this.conflictView(conflict) : rest()}`;
-      })}`;
+      ${found?.pair ? this.facts(found) : ''}
+      ${draft
+        ? html`${this.notice()}${conflict ? this.conflictView(conflict) : this.editor(draft)}`
+        : this.when(found, () => found.unreadable ?? (found.pair ? this.content(found) : this.missing()))}`;
   }
 }
 

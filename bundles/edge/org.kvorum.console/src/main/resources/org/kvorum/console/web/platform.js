@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {refine} from './address.js';
-import {action} from './api.js';
+import {action, data} from './api.js';
+import {isRunning, startJob} from './jobs.js';
 import {MemberPage} from './memberpage.js';
-import {memberName} from './state.js';
-import {ask, badge, bar, capital, count, empty, facts, panel, searchField, size, table, tell} from './ui.js';
+import {may, memberName} from './state.js';
+import {ask, badge, bar, capital, count, empty, facts, panel, searchField, size, table} from './ui.js';
 
 const KINDS = ['plugin', 'member', 'platform', 'library'];
 
@@ -12,23 +13,32 @@ const stateBadge = text => badge(/^active$/i.test(text) ? 'good' : '', capital(t
 
 /** The bundles, plugins and storage engines of a member. */
 export default class Platform extends MemberPage {
+  static follows = ['cluster', 'jobs'];
+
   name = 'platform';
   renewal = 1000;
 
-  async switchEngine(others) {
+  switchEngine() {
     const {member} = this;
-    const content = html`<p>${memberName(member)} copies its data to the new engine while it serves clients. It needs
-        free space for both copies. If the switch fails, it keeps its engine.</p>
+    const label = memberName(member);
+    const look = async signal => {
+      const {storage} = await data('platform', {member}, signal);
+      if (!storage || storage.progress) {
+        throw new Error(`${label} is ${storage ? 'switching its engine already' : 'unreachable'}.`);
+      }
+      return {engine: storage.engine, others: storage.engines.filter(name => name !== storage.engine)};
+    };
+    const content = ({engine, others}) => html`<p>${label} copies its data from <code>${engine}</code> to the new engine
+        while it serves clients. It needs free space for both copies. If the switch fails, it keeps its engine.</p>
       <p>etcd can read only <code>bbolt</code> data. <code>memory</code> keeps all data in the heap.</p>
       <label>Engine <select name="name" required>
         <option value="">Choose…</option>${others.map(name => html`<option>${name}</option>`)}
       </select></label>`;
     // The dialog does not wait for the switch, so that the page can show its progress.
-    await ask({title: 'Switch the storage engine', content, action: 'Switch'}, ({name}) => {
-      this.run(async () => {
+    ask({title: 'Switch the storage engine', content, action: 'Switch', look}, ({name}) => {
+      startJob({title: `The engine switch of ${label}`, id: `engine ${member}`, cancelable: false}, async () => {
         await action('engine', {member, name});
-        this.follow();
-        tell(`The engine of ${memberName(member)} is now ${name}`);
+        return `The engine of ${label} is now ${name}`;
       });
     });
   }
@@ -38,7 +48,7 @@ export default class Platform extends MemberPage {
     const switching = progress
       ? html`To ${progress.target}: ${Math.floor(100 * progress.fraction)} %, ${count(progress.recordsCopied, 'record')}
           ${bar('Copy progress', progress.fraction)}`
-      : this.busy && 'Starting…';
+      : isRunning(`engine ${this.member}`) && 'Starting…';
     return panel(
       'Storage engine',
       facts([
@@ -48,7 +58,7 @@ export default class Platform extends MemberPage {
         ['Database', `${size(sizeBytes)}, of which ${size(sizeInUseBytes)} are in use`],
         ['Other engines', others.join(', ') || 'None'],
       ]),
-      others.length && !switching ? html`<button @click=${() => this.switchEngine(others)}>Switch engine</button>` : '',
+      may.act && others.length && !switching ? html`<button @click=${this.switchEngine}>Switch engine</button>` : '',
     );
   }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The measurements of all members, joined by their times. They are kept while the tab is open.
+// The measurements of all members, joined by their times.
 import {data} from './api.js';
 import {changes, state} from './state.js';
 
@@ -9,9 +9,6 @@ const KINDS = ['transactions', 'ranges', 'puts', 'deletes'];
 
 /** How often a page asks for new samples, in milliseconds. */
 export const RENEWAL = 4000;
-
-/** By member ID: `samples` by time, the `latest` time, whether it is `reachable`, and its `top` lists. */
-const known = new Map();
 
 /** The colour of a member is the same in all charts, because the members are in the order of their names. */
 export const colorAt = index => `--series-${index % COLORS}`;
@@ -23,6 +20,8 @@ const isCutOff = id =>
 
 /** Reads the new samples of all members, and returns those of the last seconds. */
 export async function readSamples(seconds, signal) {
+  // By member ID: `samples` by time, the `latest` time, whether it is `reachable`, and its `top` lists.
+  const known = state.samples;
   while (!state.cluster) {
     await new Promise(resolve => changes.addEventListener('cluster', resolve, {once: true}));
   }

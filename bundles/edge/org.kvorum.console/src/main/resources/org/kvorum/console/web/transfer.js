@@ -1,22 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keys in a file: one line of JSON for each, with the key and the value in base64.
-import {decode, encode, member, nameOf, prefixRange, successor} from './api.js';
-import {count} from './format.js';
+import {data, decode, encode, encodeForUrl, member, nameOf, prefixRange, successor} from './api.js';
+import {Changed, count} from './ui.js';
 
 const PAGE = 500;
-const PUTS_PER_REQUEST = 100;
+const KEYS_PER_REQUEST = 100;
 const BYTES_PER_REQUEST = 500_000;
 
-/** Returns the lines of all keys with a prefix, at one revision. */
-export async function exportKeys(prefix, signal) {
+/** Yields all pairs with a prefix, in pages. */
+async function* below(prefix, signal) {
   const request = {...prefixRange(prefix), limit: PAGE};
-  const lines = [];
   for (let more = true; more; ) {
     const {header, kvs = [], more: cut} = await member('kv/range', request, signal);
-    lines.push(...kvs.map(({key, value = ''}) => `${JSON.stringify({key, value})}\n`));
+    yield kvs;
     request.revision ??= header.revision;
     request.key = encode(successor(decode(kvs.at(-1)?.key)));
     more = cut;
+  }
+}
+
+/** Reads at most KEYS_PER_REQUEST keys. Returns the `revision`, and for each key its pair or undefined. */
+async function readEach(keys, options, signal) {
+  const success = keys.map(key => ({request_range: {key, ...options}}));
+  const {header, responses = []} = await member('kv/txn', {success}, signal);
+  return {revision: header.revision, pairs: responses.map(response => response.response_range.kvs?.[0])};
+}
+
+/** Yields those of the pairs with a prefix that have a text in their key, in pages. */
+async function* matching(prefix, text, signal) {
+  const request = {prefix: encodeForUrl(prefix), text: encodeForUrl(text)};
+  let revision;
+  do {
+    const {entries, next} = await data('search', request, signal);
+    const found = await readEach(entries.map(({key}) => encode(decode(key))), {revision}, signal);
+    yield found.pairs.filter(Boolean);
+    revision ??= found.revision;
+    request.after = next;
+  } while (request.after);
+}
+
+/** Returns the lines of the keys with a prefix, and perhaps with a text, at one revision. Reports their number. */
+export async function exportKeys(prefix, text, signal, report) {
+  const lines = [];
+  for await (const pairs of text.length ? matching(prefix, text, signal) : below(prefix, signal)) {
+    lines.push(...pairs.map(({key, value = ''}) => `${JSON.stringify({key, value})}\n`));
+    report(lines.length);
   }
   return lines;
 }
@@ -38,33 +66,62 @@ export function pairsOf(text) {
   return [...pairs.values()];
 }
 
+/** Returns base64 in its standard form. A browser would also decode much plain text, by dropping spaces and bits. */
+function standard(text) {
+  const bytes = decode(text);
+  if (encodeForUrl(bytes) !== text.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')) {
+    throw new SyntaxError('not base64');
+  }
+  return encode(bytes);
+}
+
 /** Returns null if the line is not a pair. A missing value is not an empty one: that would erase the stored value. */
 function pairOf(line) {
   try {
     const {key, value} = JSON.parse(line);
-    const whole = typeof key === 'string' && typeof value === 'string' && decode(key).length;
-    return whole ? {key: encode(decode(key)), value: encode(decode(value))} : null;
+    const whole = typeof key === 'string' && typeof value === 'string' && key;
+    return whole ? {key: standard(key), value: standard(value)} : null;
   } catch {
     return null; // not JSON, or not base64
   }
 }
 
-/** Writes pairs, many in one request. */
-export async function importKeys(pairs) {
-  let success = [];
-  let bytes = 0;
-  for (const [index, pair] of pairs.entries()) {
-    success.push({request_put: pair});
-    bytes += pair.value.length;
-    const next = pairs[index + 1];
-    if (!next || success.length === PUTS_PER_REQUEST || bytes + next.value.length > BYTES_PER_REQUEST) {
-      await member('kv/txn', {success}).catch(cause => {
-        const written = count(index + 1 - success.length, 'key');
-        const first = nameOf(success[0].request_put.key);
-        throw new Error(`${cause.message} The import stopped at ${first}, after ${written}.`, {cause});
-      });
-      success = [];
-      bytes = 0;
+/** Yields the indexes at which each request begins and ends. */
+function* requests(pairs) {
+  for (let from = 0, to = 0, bytes = 0; to < pairs.length; ) {
+    const length = pair => 2 * pair.key.length + pair.value.length;
+    bytes += length(pairs[to++]);
+    if (to === pairs.length || to - from === KEYS_PER_REQUEST || bytes + length(pairs[to]) > BYTES_PER_REQUEST) {
+      yield [from, to];
+      [from, bytes] = [to, 0];
     }
+  }
+}
+
+/** Returns the revision that the key of each pair has now; 0 if it does not exist. */
+export async function revisionsOf(pairs, signal) {
+  const revisions = [];
+  for (const [from, to] of requests(pairs)) {
+    const found = await readEach(pairs.slice(from, to).map(pair => pair.key), {keys_only: true}, signal);
+    revisions.push(...found.pairs.map(pair => pair?.mod_revision ?? 0));
+  }
+  return revisions;
+}
+
+/** Writes pairs, many in one request, and reports their number. With revisions, stops at a key that has another one. */
+export async function importKeys(pairs, revisions, report) {
+  for (const [from, to] of requests(pairs)) {
+    const part = pairs.slice(from, to);
+    const unchanged = ({key}, at) => ({key, target: 'MOD', result: 'EQUAL', mod_revision: revisions[from + at]});
+    const request = {compare: revisions && part.map(unchanged), success: part.map(pair => ({request_put: pair}))};
+    try {
+      if (!(await member('kv/txn', request)).succeeded) {
+        throw new Changed('Another client has changed a key in the meantime.');
+      }
+    } catch (failure) {
+      failure.message += ` The import stopped at ${nameOf(part[0].key)}, after ${count(from, 'key')}.`;
+      throw failure;
+    }
+    report(to);
   }
 }

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html, nothing} from 'lit';
-import {data, decode, encodeForUrl, nameOf, read, show, startsWith} from './api.js';
-import {Part, count, empty, icon, iconButton, loading, size} from './ui.js';
+import {compare, data, decode, encodeForUrl, nameOf, read, show, startsWith} from './api.js';
+import {state} from './state.js';
+import {Part, ask, clock, count, empty, icon, iconButton, loading, size} from './ui.js';
 
 const SLASH = 47;
-/** A key from an address is looked for in this many pages of each level. */
-const PAGES_MAX = 10;
+const RENEWAL = 1000;
 const MATCHES_AT_ONCE = 100;
+/** The lines that are no keys. */
+const MOVES = {earlier: 'Previous…', later: 'Next…', jump: 'Go to…', more: 'More…'};
+
+const idOf = ({key, prefix, move, parent}) => (move ? `${move} ${parent}` : key ? `key ${key}` : `prefix ${prefix}`);
 
 /**
- * The keys with a prefix as a tree, or those with a text in their name as a list. Each level is read when it is opened,
- * in pages. The event `choose` has the name of a key.
+ * The keys with a prefix as a tree, or those with a text in their name as a list. Each open level shows one page, and
+ * follows the changes. The event `choose` has the name of a key.
  */
 class Tree extends Part {
   static properties = {
@@ -18,135 +22,206 @@ class Tree extends Part {
     root: {},
     search: {},
     selected: {},
-    /** The levels that were read, by their prefix in base64. */
+    /** The pages that were read, by the prefix of their level in base64. */
     levels: {state: true},
+    /** The id of a line. */
     cursor: {state: true},
   };
+
+  /** Which page of each open level is wanted. Actions change only this; one task reads the pages. */
+  #open = new Map();
+  /** The name of a key to which the tree has yet to move. */
+  #wanted;
+  #matches = 0;
 
   get top() {
     return encodeForUrl(read(this.root));
   }
 
+  /** The directory under the cursor, as people type it; undefined if the cursor is not in one. */
+  get folder() {
+    const line = this.lines().find(one => idOf(one) === this.cursor);
+    return line && nameOf(line.prefix ?? line.parent);
+  }
+
   willUpdate(changed) {
     if (changed.has('root') || changed.has('search')) {
-      this.reading = this.again();
       this.levels = new Map();
-      this.cursor = 0;
-      this.ready = this.run(async () => {
-        await this.open(this.top);
-        const [only, second] = this.levels.get(this.top).entries;
-        if (only?.prefix && !second) {
-          await this.open(only.prefix);
-        }
-      });
+      this.cursor = undefined;
+      this.#open = new Map([[this.top, {}]]);
+      this.#matches = MATCHES_AT_ONCE;
     }
-    if (this.selected && (changed.has('selected') || changed.has('search') || changed.has('root'))) {
-      this.ready.then(opened => opened && this.run(() => this.find(this.selected)));
+    if (['root', 'search', 'selected'].some(name => changed.has(name))) {
+      this.#wanted = this.selected;
+      this.follow();
     }
   }
 
-  /** A key that is not in the levels may be newer than they are. */
-  async find(name) {
-    if (!(await this.reveal(name)) && !this.search) {
-      await this.refresh();
-      await this.reveal(name);
-    }
+  follow() {
+    this.repeat(signal => this.renew(signal), RENEWAL, this.again());
   }
 
-  /** Reads the first page of a level, or a further one. A search goes on until it has found enough. */
-  async open(prefix, after = '') {
-    const {reading, search} = this;
-    let level = after ? this.levels.get(prefix) : {entries: [], examined: 0};
-    const enough = level.entries.length + MATCHES_AT_ONCE;
-    do {
-      const page = search
-        ? await data('search', {prefix, after, text: encodeForUrl(read(search))}, reading)
-        : await data('keys', {prefix, after}, reading);
-      reading.throwIfAborted();
-      level = {...page, entries: [...level.entries, ...page.entries], examined: level.examined + page.examined};
-      this.levels = new Map(this.levels).set(prefix, level);
-      after = page.next;
-    } while (search && after && level.entries.length < enough);
-  }
-
-  /** Opens the levels above a key, and moves to it. Returns whether it was found. */
-  async reveal(name) {
-    const key = read(name);
-    const leads = entry => (entry.prefix ? startsWith(key, decode(entry.prefix)) : nameOf(entry.key) === name);
-    for (let prefix = this.top, pages = 0; prefix !== undefined && startsWith(key, decode(prefix)); ) {
-      if (!this.levels.has(prefix)) {
-        await this.open(prefix);
-      }
-      const {entries, next} = this.levels.get(prefix);
-      const found = entries.find(entry => entry.prefix !== prefix && leads(entry));
-      if (!found && next && !this.search && pages++ < PAGES_MAX) {
-        await this.open(prefix, next);
-      } else {
-        prefix = found?.prefix;
-      }
-    }
-    const index = this.lines().findIndex(line => line.key && leads(line));
-    if (index >= 0) {
-      this.moveTo(index);
-    }
-    return index >= 0;
-  }
-
-  /** Reads all open levels again, with as many entries as before. */
+  /** Reads all open levels again. */
   refresh() {
-    return this.run(async () => {
-      for (const [prefix, {entries}] of [...this.levels]) {
-        await this.open(prefix);
-        for (let level; (level = this.levels.get(prefix)).next && level.entries.length < entries.length; ) {
-          await this.open(prefix, level.next);
-        }
+    this.#open = new Map([...this.#open].map(([prefix, position]) => [prefix, {...position}]));
+    this.#wanted = this.selected;
+    this.follow();
+  }
+
+  async renew(signal) {
+    await (this.search ? this.find(signal) : this.readLevels(signal));
+    if (this.#wanted) {
+      await this.reveal(read(this.#wanted), signal);
+      this.#wanted = undefined;
+    }
+  }
+
+  /** Whether the store has not changed since a page was read. */
+  isCurrent({revision}) {
+    return revision !== undefined && revision === state.cluster?.revision;
+  }
+
+  async readLevels(signal) {
+    if (!this.levels.has(this.top)) {
+      const [only, second] = (await this.readPage(this.top, {}, signal)).entries;
+      if (only?.prefix && !second) {
+        this.#open.set(only.prefix, {});
       }
-    });
+    }
+    const isMissing = prefix => this.levels.get(prefix)?.position !== this.#open.get(prefix);
+    const due = [...this.#open.keys()].filter(prefix => isMissing(prefix) || !this.isCurrent(this.levels.get(prefix)));
+    for (const prefix of due.sort((left, right) => isMissing(right) - isMissing(left))) {
+      await this.readPage(prefix, this.#open.get(prefix), signal);
+    }
+  }
+
+  async readPage(prefix, wanted, signal) {
+    const revision = state.cluster?.revision;
+    const page = await data('keys', {prefix, ...wanted}, signal);
+    signal.throwIfAborted();
+    const position = {after: page.from};
+    this.#open.set(prefix, position);
+    this.levels = new Map(this.levels).set(prefix, {...page, position, revision});
+    return page;
+  }
+
+  /** Searches until it has found enough. Only a search of one request is repeated when keys change. */
+  async find(signal) {
+    const {top: prefix} = this;
+    const position = this.#open.get(prefix);
+    let level = this.levels.get(prefix);
+    if (level?.position !== position || (level.requests === 1 && !level.next && !this.isCurrent(level))) {
+      level = {entries: [], examined: 0, requests: 0, position, revision: state.cluster?.revision, time: Date.now()};
+    }
+    while (!level.requests || (level.next && level.entries.length < this.#matches)) {
+      const page = await data('search', {prefix, after: level.next, text: encodeForUrl(read(this.search))}, signal);
+      signal.throwIfAborted();
+      const entries = [...level.entries, ...page.entries];
+      const examined = level.examined + page.examined;
+      level = {...level, next: page.next, entries, examined, requests: level.requests + 1};
+      this.levels = new Map([[prefix, level]]);
+    }
+  }
+
+  /** Opens the levels above a key, and moves to it. */
+  async reveal(key, signal) {
+    const leads = entry => (entry.prefix ? startsWith(key, decode(entry.prefix)) : !compare(decode(entry.key), key));
+    for (let prefix = this.top; !this.search && prefix !== undefined && startsWith(key, decode(prefix)); ) {
+      const leading = page => page?.entries.find(entry => entry.prefix !== prefix && leads(entry));
+      let page = this.levels.get(prefix);
+      if (!leading(page)) {
+        page = await this.readPage(prefix, {}, signal);
+      }
+      if (!leading(page) && page.next && compare(decode(page.next), key) <= 0) {
+        page = await this.readPage(prefix, {after: encodeForUrl(key)}, signal);
+      }
+      prefix = leading(page)?.prefix;
+    }
+    this.moveTo(this.lines().find(line => line.key && leads(line)));
   }
 
   /** Returns the visible lines. */
   lines(prefix = this.top, depth = 0) {
-    const {entries = [], next} = this.levels.get(prefix) ?? {};
+    const {entries = [], from, next} = this.levels.get(prefix) ?? {};
+    const moves = (...names) => names.filter(Boolean).map(move => ({move, parent: prefix, depth}));
     const lines = entries.flatMap(entry => [
       {...entry, parent: prefix, depth},
       ...(entry.prefix && entry.prefix !== prefix ? this.lines(entry.prefix, depth + 1) : []),
     ]);
-    return next && entries.length ? [...lines, {more: next, parent: prefix, depth}] : lines;
+    return this.search
+      ? [...lines, ...moves(next && entries.length && 'more')]
+      : [...moves((from || next) && 'jump', from && 'earlier'), ...lines, ...moves(next && 'later')];
   }
 
-  choose(line, index) {
-    this.cursor = index;
-    if (line.key) {
-      this.dispatchEvent(new CustomEvent('choose', {detail: nameOf(line.key)}));
-    } else if (this.levels.has(line.prefix)) {
-      this.levels = new Map([...this.levels].filter(([prefix]) => prefix !== line.prefix));
-    } else if (!(line.more && this.busy)) {
-      this.run(() => this.open(line.prefix ?? line.parent, line.more));
+  /** Closes a level, and those below it. */
+  close(prefix) {
+    const isOutside = ([other]) => !startsWith(decode(other), decode(prefix));
+    this.#open = new Map([...this.#open].filter(isOutside));
+    this.levels = new Map([...this.levels].filter(isOutside));
+  }
+
+  turnTo(prefix, position) {
+    const shown = this.levels.get(prefix);
+    this.close(prefix);
+    this.#open.set(prefix, position);
+    shown && this.levels.set(prefix, shown);
+    this.cursor = shown ? idOf({move: 'jump', parent: prefix}) : this.cursor;
+  }
+
+  async choose(line) {
+    const {key, prefix, move, parent} = line;
+    const {from, next} = this.levels.get(parent);
+    this.cursor = idOf(line);
+    if (key) {
+      this.dispatchEvent(new CustomEvent('choose', {detail: nameOf(key)}));
+      return;
     }
+    if (move === 'jump') {
+      const content = html`<label>Show the keys from this one on
+        <input name="key" class="mono" autofocus value=${nameOf(parent)}></label>`;
+      await ask({title: 'Go to a key', content, action: 'Go'}, given =>
+        this.turnTo(parent, {after: encodeForUrl(read(given.key))}));
+    } else if (move === 'more') {
+      this.#matches += MATCHES_AT_ONCE;
+    } else if (move) {
+      this.turnTo(parent, move === 'later' ? {after: next} : {before: from});
+    } else {
+      this.#open.has(prefix) ? this.close(prefix) : this.turnTo(prefix, {});
+    }
+    this.#wanted = undefined;
+    this.follow();
+    move === 'more' || this.moveTo(this.lines().find(one => idOf(one) === this.cursor));
   }
 
   /** Scrolls only the tree, and not the page around it. */
-  async moveTo(index) {
-    this.cursor = index;
-    await this.updateComplete;
-    const tree = this.querySelector('[role=tree]');
-    const line = this.querySelector('.cursor');
-    if (line && (line.offsetTop < tree.scrollTop || line.offsetTop + 32 > tree.scrollTop + tree.clientHeight)) {
-      tree.scrollTop = line.offsetTop - tree.clientHeight / 2;
+  async moveTo(target) {
+    if (target) {
+      this.cursor = idOf(target);
+      await this.updateComplete;
+      const tree = this.querySelector('[role=tree]');
+      const line = this.querySelector('.cursor');
+      if (line && (line.offsetTop < tree.scrollTop || line.offsetTop + 32 > tree.scrollTop + tree.clientHeight)) {
+        tree.scrollTop = line.offsetTop - tree.clientHeight / 2;
+      }
     }
+  }
+
+  /** Returns where the cursor is; at the first line if its own has gone. */
+  indexIn(lines) {
+    return Math.max(0, lines.findIndex(line => idOf(line) === this.cursor));
   }
 
   press(event) {
     const lines = this.lines();
-    const line = lines[this.cursor] ?? lines[0];
+    const index = this.indexIn(lines);
+    const line = lines[index];
     const open = this.levels.has(line.prefix);
-    const above = lines.findIndex(other => other.prefix === line.parent);
     const action = {
-      ArrowDown: () => this.moveTo(Math.min(this.cursor + 1, lines.length - 1)),
-      ArrowUp: () => this.moveTo(Math.max(this.cursor - 1, 0)),
-      ArrowRight: () => line.prefix && !open && this.choose(line, this.cursor),
-      ArrowLeft: () => (open ? this.choose(line, this.cursor) : above >= 0 && this.moveTo(above)),
-      Enter: () => this.choose(line, this.cursor),
+      ArrowDown: () => this.moveTo(lines[index + 1]),
+      ArrowUp: () => this.moveTo(lines[index - 1]),
+      ArrowRight: () => line.prefix && !open && this.choose(line),
+      ArrowLeft: () => (open ? this.choose(line) : this.moveTo(lines.find(other => other.prefix === line.parent))),
+      Enter: () => this.choose(line),
     }[event.key];
     if (action) {
       event.preventDefault();
@@ -161,27 +236,29 @@ class Tree extends Part {
       return show(key.subarray(decode(line.parent).lastIndexOf(SLASH) + 1)) || show(key);
     }
     const name = show(key);
-    const at = name.toLowerCase().indexOf(this.search.toLowerCase());
+    const at = name.search(new RegExp(this.search.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'iu'));
     const end = at + this.search.length;
     return at < 0 ? name : html`${name.slice(0, at)}<mark>${name.slice(at, end)}</mark>${name.slice(end)}`;
   }
 
-  line(line, index) {
+  line(line, index, cursor) {
     const open = this.levels.has(line.prefix);
-    const leaf = line.more ? 'ellipsis' : line.lease ? 'timer' : 'file';
+    const leaf = line.move ? 'ellipsis' : line.lease ? 'timer' : 'file';
     const picture = line.prefix ? `chevron-${open ? 'down' : 'right'}` : leaf;
-    return html`<div role="treeitem" id="line-${index}" class=${index === this.cursor ? 'cursor' : ''}
+    return html`<div role="treeitem" id="line-${index}" class=${index === cursor ? 'cursor' : ''}
       aria-level=${line.depth + 1} aria-expanded=${line.prefix ? open : nothing}
       aria-selected=${Boolean(line.key) && nameOf(line.key) === this.selected}
-      .style=${`--depth: ${line.depth}`} @click=${() => this.choose(line, index)}>
-      ${icon(picture)}<span class="name mono">${line.more ? 'More…' : this.label(line)}</span>
+      .style=${`--depth: ${line.depth}`} @click=${() => this.choose(line)}>
+      ${icon(picture)}<span class="name mono">${MOVES[line.move] ?? this.label(line)}</span>
       ${line.prefix ? html`<span class="quiet small">${count(line.keys, 'key')} · ${size(line.bytes)}</span>` : ''}
     </div>`;
   }
 
-  summary({entries, next, examined, partly, keys, bytes}) {
+  summary({entries, next, examined, partly, keys, bytes, requests, time}) {
     if (this.search) {
-      return `${count(entries.length, 'match', 'matches')} in ${next ? 'the first ' : ''}${count(examined, 'key')}`;
+      const scope = `${next ? 'the first ' : ''}${count(examined, 'key')}`;
+      const age = next || requests > 1 ? ` at ${clock(time)}` : '';
+      return `${count(entries.length, 'match', 'matches')} in ${scope}${age}`;
     }
     return partly ? 'Keys that you can read' : `${count(keys, 'key')} · ${size(bytes)}`;
   }
@@ -195,6 +272,7 @@ class Tree extends Part {
 
   render() {
     const lines = this.lines();
+    const cursor = this.indexIn(lines);
     return this.when(this.levels.get(this.top), level => html`
       <div class="head">
         <span class="quiet small" role="status">${this.summary(level)}</span>
@@ -202,8 +280,8 @@ class Tree extends Part {
       </div>
       ${lines.length
         ? html`<div class="tree" role="tree" aria-label="Keys" tabindex="0" @keydown=${this.press}
-            aria-activedescendant="line-${Math.min(this.cursor, lines.length - 1)}">
-            ${lines.map((line, index) => this.line(line, index))}
+            aria-activedescendant="line-${cursor}">
+            ${lines.map((line, index) => this.line(line, index, cursor))}
           </div>`
         : this.none(level)}`);
   }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The base of all parts of a page, and the pieces that they share.
-import {LitElement, html, nothing, render} from 'lit';
+import {LitElement, html, nothing} from 'lit';
 import {address} from './address.js';
 import {number} from './format.js';
-import {changes} from './state.js';
+import {changes, publish, state} from './state.js';
 
+export * from './dialog.js';
 export * from './format.js';
+
+const RETRY_MILLIS = 1000;
+const MESSAGE_MILLIS = 6000;
 
 /** A part of the page, without a shadow root: all parts share one style sheet. */
 export class Part extends LitElement {
@@ -24,6 +28,8 @@ export class Part extends LitElement {
 
   #end = new AbortController();
   #current;
+  /** Why each repeated task has failed, as long as it does. */
+  #problems = new Map();
 
   createRenderRoot() {
     return this;
@@ -52,7 +58,7 @@ export class Part extends LitElement {
   again() {
     this.#current?.abort();
     this.#current = new AbortController();
-    this.failure = this.lost = '';
+    this.failure = '';
     return AbortSignal.any([this.signal, this.#current.signal]);
   }
 
@@ -74,23 +80,31 @@ export class Part extends LitElement {
   }
 
   /**
-   * Repeats a task with a pause in milliseconds, until the signal is aborted. While nobody sees the page, its request
-   * ends: browsers allow only six to one server, for all tabs together.
+   * Repeats a task with a pause in milliseconds, also after a failure, until the signal is aborted. All that a page
+   * shows of the cluster is read in this way. While nobody sees the page, its request ends: browsers allow only six to
+   * one server, for all tabs together. A task that lasts long calls its second argument as soon as it works.
    */
   async repeat(task, millis = 0, signal = this.signal) {
+    const loop = Symbol();
+    const note = problem => {
+      problem ? this.#problems.set(loop, problem) : this.#problems.delete(loop);
+      this.lost = [...this.#problems.values()].at(0) ?? '';
+    };
+    signal.addEventListener('abort', () => note());
     while (!signal.aborted) {
       const hidden = new AbortController();
       const hide = () => document.hidden && hidden.abort();
       document.addEventListener('visibilitychange', hide);
       try {
         await visible();
-        await task(AbortSignal.any([signal, hidden.signal]));
-        this.lost = '';
+        signal.throwIfAborted();
+        await task(AbortSignal.any([signal, hidden.signal]), () => note());
+        note();
         await pause(millis);
       } catch (failure) {
         if (!signal.aborted && !hidden.signal.aborted) {
-          this.lost = failure.message;
-          await pause(2000);
+          note(failure.message);
+          await pause(RETRY_MILLIS);
         }
       } finally {
         document.removeEventListener('visibilitychange', hide);
@@ -100,7 +114,8 @@ export class Part extends LitElement {
 
   /** Shows what has failed. */
   notice() {
-    return [...new Set([this.failure, this.lost])].filter(Boolean).map(text => notice('bad', text));
+    const lost = this.lost && this.lost !== this.failure && `${this.lost} What is shown may be out of date.`;
+    return [this.failure, lost].filter(Boolean).map(text => notice('bad', text));
   }
 
   /** Shows a value when it is there. Until then, it shows that it is loading, or why it has failed. */
@@ -217,60 +232,15 @@ export function fieldsOf(event) {
   return Object.fromEntries(new FormData(event.target));
 }
 
-// ------------------------------------------------------------ dialogs
+// ------------------------------------------------------------ results
 
-/**
- * Asks before something happens. The content explains what that is. The task gets the fields of the content by their
- * names; if it fails, the dialog stays and says why. Returns whether the task has succeeded.
- */
-export function ask({title, content, action, danger = false}, task = () => {}) {
-  const dialog = document.createElement('dialog');
-  let working = false;
-  const submit = async event => {
-    const fields = fieldsOf(event);
-    draw('', true);
-    try {
-      await task(fields);
-      dialog.close('done');
-    } catch (failure) {
-      draw(failure.message, false);
-    }
-  };
-  const draw = (problem, busy) => {
-    working = busy;
-    render(
-      html`<form @submit=${submit}>
-        <h2>${title}</h2>
-        ${content}
-        ${problem ? notice('bad', problem) : ''}
-        <div class="row end">
-          <button type="button" ?disabled=${busy} @click=${() => dialog.close()}>Cancel</button>
-          <button class="main ${danger ? 'danger' : ''}" ?disabled=${busy}>${busy ? 'Working…' : action}</button>
-        </div>
-      </form>`,
-      dialog,
-    );
-  };
-  draw('', false);
-  dialog.addEventListener('cancel', event => working && event.preventDefault());
-  window.addEventListener('hashchange', () => working || dialog.close(), {once: true});
-  dialog.setAttribute('aria-label', title);
-  document.body.append(dialog);
-  dialog.showModal();
-  return new Promise(resolve =>
-    dialog.addEventListener('close', () => {
-      dialog.remove();
-      resolve(dialog.returnValue === 'done');
-    }),
-  );
-}
-
-/** Shows a short message. Screen readers read it. */
-export function tell(text) {
-  const line = document.createElement('p');
-  line.textContent = text;
-  document.querySelector('.toasts').append(line);
-  setTimeout(() => line.remove(), 6000);
+/** Shows a short message. Screen readers read it. One about a failure stays until it is dismissed. */
+export function tell(text, failed = false) {
+  const message = {text, failed, dismiss: () => publish('messages', state.messages.filter(one => one !== message))};
+  publish('messages', [...state.messages, message]);
+  if (!failed) {
+    setTimeout(message.dismiss, MESSAGE_MILLIS);
+  }
 }
 
 /** Saves texts or bytes as a file. */

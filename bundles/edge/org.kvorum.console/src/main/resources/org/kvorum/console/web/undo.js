@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
-import {address} from './address.js';
-import {action, encodeForUrl, nameOf, read} from './api.js';
-import {Part, ask, badge, count, empty, fieldsOf, keyLink, notice, number, panel, table} from './ui.js';
+import {address, refine} from './address.js';
+import {action, data, encodeForUrl, nameOf, read} from './api.js';
+import {may} from './state.js';
+import {Part, ask, badge, count, empty, fieldsOf, keyLink, notice, number, panel, table, tell} from './ui.js';
 
 const ACTIONS = {
   restore: ['good', 'Will be restored'],
@@ -25,38 +26,60 @@ const targetOf = text => /^[\d,]+$/.test(text)
   ? {revision: text.replaceAll(',', '')}
   : {time: text, zone: Intl.DateTimeFormat().resolvedOptions().timeZone};
 
-/** Reverts the keys with a prefix to a point in time. It writes only what its preview has shown. */
+/** Reverts the keys with a `prefix` `to` a point in time or a `revision`. It writes only what its preview has shown. */
 class Undo extends Part {
   static properties = {preview: {state: true}, result: {state: true}};
 
   willUpdate(changed) {
     if (changed.has('query')) {
       this.forget();
-      this.querySelector('form')?.reset();
     }
+  }
+
+  /** The fields are in the address, so that they outlast a visit to another page, and a login. */
+  remember({currentTarget: {elements}}) {
+    refine('backups', {prefix: elements.prefix.value, to: elements.target.value});
   }
 
   look(event) {
     const {prefix, target} = fieldsOf(event);
-    this.forget();
+    const signal = this.forget();
     this.run(async () => {
       const request = {prefix: encodeForUrl(read(prefix)), ...targetOf(target.trim())};
-      this.preview = {...(await action('undo', request)), request, prefix};
+      const preview = await action('undo', request, signal);
+      const unknown = preview.changes?.length === 0 && !(await data('keys', {prefix: request.prefix}, signal)).keys;
+      signal.throwIfAborted();
+      this.preview = {...preview, request, prefix, unknown};
     });
   }
 
+  showMore() {
+    const {preview} = this;
+    this.run(async () => {
+      const {request, plan, changes} = preview;
+      const more = await action('undo', {...request, plan, skip: changes.length}, this.again());
+      this.preview &&= more.refused ? more : {...preview, changes: [...changes, ...more.changes]};
+    });
+  }
+
+  /** Also ends the request for a preview. Returns the signal for the next one. */
   forget() {
     this.preview = this.result = undefined;
+    return this.again();
   }
 
   carryOut() {
-    const {request, plan, prefix, revision} = this.preview;
-    const content = html`<p>Reverts ${count(changed(this.preview), 'key')} under <code>${prefix}</code> to their state
-      at revision ${number(revision)}. A key that has changed since the preview is skipped.</p>`;
+    const {preview} = this;
+    const {request, plan, prefix, revision} = preview;
+    const content = html`<p>Reverts the keys under <code>${prefix}</code> to their state at revision
+      ${number(revision)}: <strong>${planned(preview)}</strong>. A key that has changed since the preview is
+      skipped.</p>`;
     ask({title: 'Undo', content, action: 'Undo', danger: true}, async () => {
       const result = await action('undo', {...request, plan});
       this.forget();
       this.result = result;
+      // A login or a change of permissions replaces the page.
+      this.isConnected || tell(result.refused ?? `Undo: ${summary(result)}`, Boolean(result.refused));
     });
   }
 
@@ -71,14 +94,19 @@ class Undo extends Part {
       <td class="wide">${keyLink(nameOf(change.key))}<div class="quiet small">${change.reason}</div></td>
       <td class="unbroken">${source === 'history' && change.action !== 'delete' ? old(change) : ''}</td>
     </tr>`;
-    const cut = changes.length < changed(preview) + preview.skipped ? ` These are the first ${changes.length}.` : '';
+    const rest = changed(preview) + preview.skipped - changes.length;
+    const more = html`<button ?disabled=${this.busy} @click=${this.showMore}>Show more (${number(rest)} left)</button>`;
+    const none = preview.unknown
+      ? empty('circle-help', 'No such keys', `No key has this prefix, now or at revision ${number(revision)}.`)
+      : empty('check', 'Nothing to undo', `These keys are as they were at revision ${number(revision)}.`);
     return html`${notes.length ? html`<div class="body">${notes.map(note => notice('info', note))}</div>` : ''}
       ${changes.length
         ? html`<div class="limited">${table('Preview', ['Change', 'Key', '_Old value'], changes.map(row))}</div>`
-        : empty('check', 'Nothing to undo', `These keys are as they were at revision ${number(revision)}.`)}
+        : none}
+      ${rest ? html`<div class="foot">${more}</div>` : ''}
       ${changed(preview)
         ? html`<div class="foot spread">
-            <span id="plan">Back to revision ${number(revision)}, from the ${source}: ${planned(preview)}.${cut}</span>
+            <span id="plan">Back to revision ${number(revision)}, from the ${source}: ${planned(preview)}.</span>
             <button class="main danger" @click=${this.carryOut}>Undo ${count(changed(preview), 'key')}</button>
           </div>`
         : ''}`;
@@ -96,12 +124,13 @@ class Undo extends Part {
 
   render() {
     return panel('Undo a prefix', html`<div class="body">
-        <form class="row fields" @submit=${this.look} @input=${this.forget}>
+        <form class="row fields" @submit=${this.look} @input=${this.remember}>
           <label class="grow">Key prefix
-            <input name="prefix" class="mono" required value=${this.query.prefix ?? ''} placeholder="/app/"></label>
+            <input name="prefix" class="mono" required .value=${this.query.prefix ?? ''} placeholder="/app/"></label>
           <label>Revert to (revision, time or age)
-            <input name="target" required value=${this.query.revision ?? ''} placeholder="10m"></label>
-          <button ?disabled=${this.busy}>${this.busy ? 'Comparing…' : 'Preview'}</button>
+            <input name="target" required .value=${this.query.to ?? this.query.revision ?? ''}
+              placeholder="10m"></label>
+          <button ?disabled=${this.busy || !may.change}>${this.busy ? 'Comparing…' : 'Preview'}</button>
         </form>
         ${this.notice()}${this.result ? this.outcome(this.result) : ''}
       </div>

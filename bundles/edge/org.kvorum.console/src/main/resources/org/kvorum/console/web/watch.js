@@ -1,109 +1,88 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {address, go} from './address.js';
-import {compare, decode, nameOf, prefixEnd, prefixRange, read, refusal, stream} from './api.js';
+import {compare, decode, nameOf, prefixEnd, read} from './api.js';
+import {Feed} from './feed.js';
 import {may, state} from './state.js';
-import {Part, badge, button, count, empty, fieldsOf, heading, keyLink, loading, number, panel, pause} from './ui.js';
-import {revisionLink, table, time} from './ui.js';
-import {preview} from './value.js';
+import {Part, badge, button, clock, count, empty, fieldsOf, heading, keyLink, loading, notice, number} from './ui.js';
+import {panel, revisionLink, table, time} from './ui.js';
 import {timesOf} from './versions.js';
 
-const EVENTS_MAX = 200;
+const ROWS_AT_ONCE = 200;
 /** The list changes at most this often, so that it can be read, and many changes cost little. */
 const DRAWING_MILLIS = 250;
+const CHANGES = {created: ['good', 'Created'], changed: ['info', 'Changed'], deleted: ['bad', 'Deleted']};
 
-/** The changes below a `prefix`: from now on, `from` a revision on, or those of one `revision`. */
+/** The changes below a `prefix`: from now on, `from` a revision on and perhaps `until` one, or of one `revision`. */
 export default class Watch extends Part {
-  static properties = {rows: {state: true}, total: {state: true}, phase: {state: true}};
+  /** While the list is paused: the `rows` at that time, and how many of the newest are `skipped`. */
+  static properties = {paused: {state: true}};
+  static follows = ['cluster', 'lost'];
+
+  #feed;
+  #drawing;
 
   willUpdate(changed) {
     if (changed.has('query')) {
-      const {prefix = '', from, revision} = this.query;
-      this.request = {...prefixRange(read(prefix)), start_revision: Number(revision ?? from) || undefined};
-      this.rows = [];
-      this.arrived = [];
-      this.total = 0;
       this.follow();
     }
   }
 
-  /** Goes on after the last change that was received: after a lost connection, and when the tab is seen again. */
+  /** Continues the last watch if it has this address, as after a login. */
   follow() {
+    const {prefix = '', from, until, revision} = this.query;
+    const id = address('watch', {prefix, from, until, revision});
+    if (state.feed?.id !== id) {
+      const [first, last] = [revision ?? from, revision ?? until].map(text => Number(text) || undefined);
+      state.feed = {id, feed: new Feed(prefix, first, last)};
+    }
+    const {feed} = state.feed;
     const signal = this.again();
-    const attempt = request =>
-      this.receive(request).catch(failure => {
-        if (request.aborted) {
-          throw failure;
-        }
-        this.phase = 'connecting';
-        if (failure.status === 0) {
-          throw failure;
-        }
-        this.halt('failed');
-        this.failure = failure.message;
-      });
-    this.phase = may.readPrefix(read(this.query.prefix ?? '')) ? 'connecting' : 'forbidden';
-    if (this.phase === 'connecting') {
-      this.repeat(attempt, 1000, signal);
+    this.#feed = feed;
+    this.paused = undefined;
+    const receive = (request, works) => feed.complete || feed.follow(request, () => this.draw(works));
+    if (this.permitted) {
+      this.repeat(receive, DRAWING_MILLIS, signal);
+      this.repeat(request => this.readTimes(request), DRAWING_MILLIS, signal);
     }
   }
 
-  async receive(signal) {
-    const only = Number(this.query.revision);
-    let present;
-    for await (const answer of stream('watch', {create_request: this.request}, signal)) {
-      if (answer.canceled) {
-        const compacted = `The history before revision ${number(answer.compact_revision)} is compacted.`;
-        throw refusal(answer.compact_revision ? compacted : answer.cancel_reason, 400);
-      }
-      present ??= Number(answer.header.revision);
-      this.request.start_revision ??= present + 1;
-      this.phase = 'running';
-      this.lost = '';
-      const events = answer.events ?? [];
-      for (const {type, kv} of events.filter(event => !only || Number(event.kv.mod_revision) === only)) {
-        this.request.start_revision = Number(kv.mod_revision) + 1;
-        // Only a new change arrives when it happens.
-        this.arrived.push({type, kv, time: kv.mod_revision > present ? time(Date.now()) : undefined});
-        this.total++;
-      }
-      this.arrived = this.arrived.slice(-EVENTS_MAX);
-      this.drawing ??= this.draw()
-        .catch(failure => (this.failure = failure.message))
-        .finally(() => (this.drawing = undefined));
-      if (only && events.length) {
-        this.halt('complete');
-        return;
-      }
+  get permitted() {
+    return may.readPrefix(read(this.query.prefix ?? ''));
+  }
+
+  draw(works) {
+    works();
+    this.#drawing ??= setTimeout(() => {
+      this.#drawing = undefined;
+      this.requestUpdate();
+    }, DRAWING_MILLIS);
+  }
+
+  /** The rows on the screen, the newest one first. */
+  get shown() {
+    const {rows, skipped = 0} = this.paused ?? this.#feed;
+    return rows.slice(Math.max(0, rows.length - skipped - ROWS_AT_ONCE), rows.length - skipped).reverse();
+  }
+
+  async readTimes(signal) {
+    const rows = this.shown.filter(row => !row.arrived && !row.time);
+    if (rows.length) {
+      const times = await timesOf(rows.map(row => row.revision), signal);
+      rows.forEach(row => (row.time = times[row.revision] ?? '–'));
+      this.requestUpdate();
     }
   }
 
-  async draw() {
-    while (this.arrived.length) {
-      const {request} = this;
-      const events = this.arrived.splice(0).reverse();
-      const past = events.filter(event => !event.time).map(event => event.kv.mod_revision);
-      const times = past.length ? await timesOf(past, this.signal) : {};
-      const row = async ({type, kv, time}) => ({
-        time: time ?? times[kv.mod_revision] ?? '–',
-        revision: kv.mod_revision,
-        change: type === 'DELETE' ? ['bad', 'Deleted'] : kv.version === '1' ? ['good', 'Created'] : ['info', 'Changed'],
-        name: nameOf(kv.key),
-        // The link of a deletion leads to the value that was lost.
-        shownAt: type === 'DELETE' ? kv.mod_revision - 1 : kv.mod_revision,
-        value: type === 'DELETE' ? '' : await preview(decode(kv.value), decode(kv.key)),
-      });
-      const rows = await Promise.all(events.map(row));
-      if (request === this.request) {
-        this.rows = [...rows, ...this.rows].slice(0, EVENTS_MAX);
-      }
-      await pause(DRAWING_MILLIS);
-    }
+  restart(event) {
+    const fields = fieldsOf(event);
+    state.feed = undefined;
+    address('watch', fields) === location.hash ? this.follow() : go('watch', fields);
   }
 
-  halt(phase) {
-    this.again();
-    this.phase = phase;
+  /** Stops the list, and moves it by a number of rows into the past. Changes are still received. */
+  hold(rows) {
+    this.paused = {rows: this.paused?.rows ?? [...this.#feed.rows], skipped: (this.paused?.skipped ?? 0) + rows};
   }
 
   /** Offers the prefixes that the user may read. */
@@ -116,41 +95,64 @@ export default class Watch extends Part {
   }
 
   list() {
+    const {cursor, complete} = this.#feed;
+    const when = one => (one.arrived ? clock(one.arrived) : one.time?.replace(time(Date.now()).slice(0, 11), ''));
+    // The link of a deletion leads to the value that was lost.
     const row = one => html`<tr>
-      <td class="unbroken quiet">${one.time.replace(time(Date.now()).slice(0, 11), '')}</td>
+      <td class="unbroken quiet">${when(one)}</td>
       <td class="number">${revisionLink(one.revision)}</td>
-      <td>${badge(...one.change)}</td>
-      <td class="half">${keyLink(one.name, one.shownAt)}</td>
+      <td>${badge(...CHANGES[one.change])}</td>
+      <td class="half">${keyLink(one.name, one.revision - (one.change === 'deleted' ? 1 : 0))}</td>
       <td class="half">${one.value}</td>
     </tr>`;
-    if (this.rows.length) {
-      return table('Changes', ['Time', '#Revision', 'Change', 'Key', 'Value'], this.rows.map(row));
+    const {shown} = this;
+    if (shown.length) {
+      return html`${table('Changes', ['Time', '#Revision', 'Change', 'Key', 'Value'], shown.map(row))}${this.pages()}`;
     }
-    if (this.phase === 'forbidden') {
-      return this.forbidden();
+    if (complete || this.paused) {
+      return empty('inbox', 'No changes');
     }
-    if (this.phase === 'running' && !this.total) {
-      return empty('radio', 'Waiting for changes', 'They appear here as they happen.');
+    return cursor.live ? empty('radio', 'Waiting for changes', 'They appear here as they happen.') : loading();
+  }
+
+  pages() {
+    const {rows, skipped = 0} = this.paused ?? this.#feed;
+    const {dropped} = this.#feed;
+    const older = skipped + ROWS_AT_ONCE < rows.length;
+    const earlier = dropped && address('watch', {prefix: this.query.prefix, ...dropped});
+    return html`<div class="foot">
+      ${skipped ? html`<button @click=${() => this.hold(-ROWS_AT_ONCE)}>Newer</button>` : ''}
+      ${older ? html`<button @click=${() => this.hold(ROWS_AT_ONCE)}>Older</button>` : ''}
+      ${earlier ? html`<a href=${earlier}>Revisions ${number(dropped.from)} to ${number(dropped.until)}</a>` : ''}
+    </div>`;
+  }
+
+  controls() {
+    const {cursor, complete} = this.#feed;
+    if (complete) {
+      return '';
     }
-    return this.phase === 'connecting' || this.total ? loading() : empty('inbox', 'No changes');
+    if (this.paused) {
+      return [badge('', 'Paused'), button('play', 'Resume', () => (this.paused = undefined))];
+    }
+    const live = cursor.live && !state.lost && state.cluster?.leader;
+    return [live ? badge('good', 'Live') : badge('warn', 'Behind'), button('pause', 'Pause', () => this.hold(0))];
   }
 
   render() {
     const {prefix = '', from = '', revision} = this.query;
-    const controls = {
-      running: [badge('good', 'Live'), button('pause', 'Pause', () => this.halt('paused'))],
-      paused: [badge('', 'Paused'), button('play', 'Resume', this.follow)],
-    };
-    const newest = this.total > EVENTS_MAX ? ` (showing the last ${EVENTS_MAX})` : '';
+    const {total, cursor} = this.#feed;
     return html`${heading('Watch', revision ? `The changes of revision ${revision}.` : 'Changes, as they happen.')}
-      <form class="row fields" @submit=${event => go('watch', fieldsOf(event))}>
+      <form class="row fields" @submit=${this.restart}>
         <label class="grow">Key prefix
           <input name="prefix" class="mono" placeholder="all keys" .value=${prefix}></label>
         <label>From revision
           <input name="from" type="number" min="1" placeholder="now" .value=${revision ?? from}></label>
         <button class="main">Watch</button>
       </form>
-      ${this.notice()}
-      ${panel(count(this.total, 'change') + newest, this.list(), controls[this.phase])}`;
+      ${this.notice()}${cursor.gaps.map(text => notice('warn', text))}
+      ${this.permitted
+        ? panel(count(total, 'change'), this.list(), this.controls())
+        : html`<div class="panel">${this.forbidden()}</div>`}`;
   }
 }

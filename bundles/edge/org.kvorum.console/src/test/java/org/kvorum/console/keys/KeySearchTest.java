@@ -17,9 +17,11 @@ final class KeySearchTest {
         "key, '', true",
         "web, web-0, false",
         "a[b, a{b, false",
-        "Ärger, ärger, false"
+        "Ärger, ärger, true",
+        "/город/москва, МОСКВА, true",
+        "Ärger, örger, false"
     })
-    void ignoresTheCaseOfAsciiLetters(String key, String text, boolean found) {
+    void ignoresTheCaseOfLetters(String key, String text, boolean found) {
         var search = new KeySearch(Bytes.utf8(text));
         assertThat(search.test(Bytes.utf8(key))).isTrue();
         assertThat(search.matches()).hasSize(found ? 1 : 0);

@@ -19,20 +19,26 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.firefox.FirefoxDriver;
+import org.openqa.selenium.firefox.FirefoxOptions;
+import org.openqa.selenium.firefox.GeckoDriverService;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
+import org.openqa.selenium.remote.RemoteWebDriver;
+import org.openqa.selenium.support.ui.Select;
 import org.openqa.selenium.support.ui.WebDriverWait;
 
-/** Chromium without a window. It loads nothing from other machines. */
+/** A browser without a window: Chromium, unless a test asks for Firefox. It loads nothing from other machines. */
 final class Browser implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("kvorum.timeout", 120));
     private static final Duration POLL = Duration.ofMillis(100);
 
-    private final ChromeDriver driver;
+    private final RemoteWebDriver driver;
 
-    private Browser(ChromeDriver driver) {
+    private Browser(RemoteWebDriver driver) {
         this.driver = driver;
+        driver.manage().timeouts().scriptTimeout(TIMEOUT);
     }
 
     /** Starts a browser. */
@@ -90,24 +96,52 @@ final class Browser implements AutoCloseable {
                 .withEnvironment(variables)
                 .withTimeout(TIMEOUT)
                 .build();
-        var driver = new ChromeDriver(service, options);
-        driver.manage().timeouts().scriptTimeout(TIMEOUT);
-        var browser = new Browser(driver);
+        var browser = new Browser(new ChromeDriver(service, options));
         browser.resize(1280, 900);
         return browser;
     }
 
+    /** Starts Firefox. It has no {@link #errors}, {@link #resize} or {@link #downloadTo}. */
+    static Browser firefox(Path downloads) {
+        var options = new FirefoxOptions()
+                .setBinary(Program.FIREFOX.path())
+                .addArguments("--headless", "--width=1280", "--height=1000")
+                .addPreference("ui.prefersReducedMotion", 1)
+                .addPreference("browser.download.folderList", 2)
+                .addPreference("browser.download.dir", downloads.toString());
+        var service = new GeckoDriverService.Builder()
+                .usingDriverExecutable(Program.FIREFOX.path("geckodriver").toFile())
+                .usingAnyFreePort()
+                .withTimeout(TIMEOUT)
+                .build();
+        return new Browser(new FirefoxDriver(service, options));
+    }
+
+    /** Chooses an option of a list. */
+    void select(String selector, String value) {
+        new Select(find(selector, "")).selectByValue(value);
+    }
+
+    /** Chooses a file in a field. */
+    void upload(String selector, Path file) {
+        await("document.querySelector(arguments[0])", selector);
+        driver.findElement(By.cssSelector(selector)).sendKeys(file.toString());
+    }
+
     /** Sets the size of the page in pixels. A window cannot be as narrow as a phone. */
     void resize(int width, int height) {
-        driver.executeCdpCommand(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        ((ChromeDriver) driver)
+                .executeCdpCommand(
+                        "Emulation.setDeviceMetricsOverride",
+                        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     /** Saves downloads in a directory. */
     void downloadTo(Path directory) {
-        driver.executeCdpCommand(
-                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+        ((ChromeDriver) driver)
+                .executeCdpCommand(
+                        "Browser.setDownloadBehavior",
+                        Map.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
     /** Tells the page whether its tab is hidden. A browser without a window hides none. */

@@ -290,6 +290,20 @@ final class ConsoleClusterTest {
 
     @Test
     @Order(7)
+    void aLogoutEndsTheTokenOnEveryMember() {
+        var eve = at(cluster.member(0)).as("eve", "eve");
+
+        var response = PageClient.json(eve.act("logout"));
+
+        assertThat(response.getAsJsonArray("remained")).isEmpty();
+        for (var member : cluster.members()) {
+            var there = new PageClient(http, member.clientUrl(), eve.token());
+            assertThat(there.post("/v3/kv/range", "{\"key\":\"YQ==\"}").body()).contains("invalid auth token");
+        }
+    }
+
+    @Test
+    @Order(8)
     void membersThatAreGoneAreNamed() throws Exception {
         var asking = cluster.member(0);
         var page = at(asking);
@@ -298,6 +312,8 @@ final class ConsoleClusterTest {
         assertThat(page.act("defragment?member=" + id(first)).body())
                 .contains("m2 is unreachable, so nothing was done");
         first.kill();
+        assertThat(PageClient.json(page.as("eve", "eve").act("logout")).get("remained"))
+                .hasToString("[\"m2\"]");
         assertThat(page.data("history?member=" + id(first)).get("reachable").getAsBoolean())
                 .isFalse();
         var degraded = awaitVerdictOfDoctor(asking, 0, "--user=root:root");

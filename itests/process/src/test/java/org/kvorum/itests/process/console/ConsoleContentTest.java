@@ -397,8 +397,8 @@ final class ConsoleContentTest {
         assertThat(counts(preview)).isEqualTo("1 2 1 1 -");
         assertThat(changes(preview))
                 .containsExactly(
-                        "undo/changed revert -",
                         "undo/created delete -",
+                        "undo/changed revert -",
                         "undo/deleted restore -",
                         "undo/later revert -",
                         "undo/leased skip its lease no longer exists");
@@ -600,7 +600,7 @@ final class ConsoleContentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"data/backups", "data/platform", "data/settings", "v3/maintenance/snapshot"})
+    @ValueSource(strings = {"data/backups", "data/platform", "data/settings", "data/users", "v3/maintenance/snapshot"})
     void onlyRootMaySeeThis(String path) throws Exception {
         assertThat(eve.send(path).statusCode()).isEqualTo(403);
     }
@@ -610,6 +610,7 @@ final class ConsoleContentTest {
             strings = {
                 "data/keys",
                 "data/search",
+                "action/logout",
                 "data/locks",
                 "data/leases",
                 "data/lease?id=1",

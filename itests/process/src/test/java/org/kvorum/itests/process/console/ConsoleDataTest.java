@@ -50,6 +50,14 @@ final class ConsoleDataTest {
                     .doesNotContain("prefix");
             assertThat(send(url + "/console/data/keys", root, "")).contains("prefix");
 
+            // The console's own requests are those of no client.
+            var known = send(url + "/console/data/history", root, "");
+            while (known.equals(send(url + "/console/data/history", root, ""))) {
+                send(url + "/console/data/keys", eve, "");
+                Thread.sleep(200);
+            }
+            assertThat(send(url + "/console/data/history", root, "")).doesNotContain("\"eve\"");
+
             send(url + "/v3/auth/user/changepw", root, "{\"name\":\"root\",\"password\":\"new\"}");
             for (var data : List.of("keys", "locks", "history", "cluster", "slow", "settings")) {
                 assertThat(send(url + "/console/data/" + data, root, "")).contains("Log in again");

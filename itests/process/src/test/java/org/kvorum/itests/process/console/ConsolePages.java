@@ -3,13 +3,17 @@ package org.kvorum.itests.process.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 
@@ -46,6 +50,28 @@ record ConsolePages(Browser browser) {
     void confirm() {
         browser.click("dialog button.main", "");
         browser.await("!document.querySelector('dialog')");
+    }
+
+    /** Confirms the open dialog, and waits until it rejects its action with a text. */
+    void confirmInVain(String text) {
+        browser.click("dialog button.main", "");
+        browser.find("dialog [role=alert]", text);
+    }
+
+    void cancel() {
+        browser.click("dialog button", "Cancel");
+        browser.await("!document.querySelector('dialog')");
+    }
+
+    /** Waits until the browser has saved a file, and returns its content. */
+    static byte[] downloaded(Path directory, String suffix) throws IOException {
+        var file = KvorumCluster.await("a file " + suffix, () -> {
+            var files = directory.toFile().listFiles(one -> one.getName().endsWith(suffix) && one.length() > 0);
+            return Stream.of(files).map(File::toPath).findFirst();
+        });
+        var content = Files.readAllBytes(file);
+        Files.delete(file);
+        return content;
     }
 
     /** Waits until the editor, or the viewer of a value, shows a text. */

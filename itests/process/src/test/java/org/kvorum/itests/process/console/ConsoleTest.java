@@ -8,7 +8,6 @@ import static org.kvorum.itests.process.cluster.KvorumCluster.get;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
-import java.io.File;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +18,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -240,9 +238,38 @@ final class ConsoleTest {
         }
     }
 
+    @Test
+    void aSwitchOfTheEngineIsShownOnItsMemberOnly() throws Exception {
+        console.open(member, "platform");
+        var engine = browser.find("#engine", "").getText();
+        var other = cluster.anyBut(leader, member);
+        browser.click(".choices a", other.name());
+        browser.find(".choices [aria-current]", other.name());
+        var before = browser.find("#engine", "").getText();
+        other.process().setFailPoint("beforeCommit", "1*sleep(3000)");
+        put("/switch", "");
+        browser.click("button", "Switch engine");
+        browser.select("dialog select", "memory");
+        console.confirm();
+        browser.run("""
+                new MutationObserver(() => window.wrong ||= /Starting…|To memory/.test(document.body.textContent)
+                    && document.querySelector('.choices [aria-current]').innerText === arguments[0])
+                    .observe(document.body, {subtree: true, childList: true, characterData: true});
+                return window.wrong = false
+                """, member.name());
+        browser.click(".choices a", member.name());
+        browser.find(".toasts", "The engine of " + other.name() + " is now memory");
+
+        assertThat(browser.run("return wrong")).isEqualTo(false);
+        browser.find("#engine", engine);
+        browser.click(".choices a", other.name());
+        browser.find("#engine", "memory");
+        switchEngine(before);
+    }
+
     private static void switchEngine(String name) {
         browser.click("button", "Switch engine");
-        browser.run("return document.querySelector('dialog select').value = arguments[0]", name);
+        browser.select("dialog select", name);
         console.confirm();
         browser.find("#engine", name);
     }
@@ -463,10 +490,7 @@ final class ConsoleTest {
         console.open(member, "backups");
         browser.downloadTo(downloads);
         browser.click("button", "Download a snapshot");
-        var content = Files.readAllBytes(KvorumCluster.await("the file", () -> {
-            var files = downloads.toFile().listFiles((directory, name) -> name.endsWith(".db"));
-            return Stream.of(files).map(File::toPath).findFirst();
-        }));
+        var content = ConsolePages.downloaded(downloads, ".db");
         int end = content.length - SHA_256_BYTES;
         assertThat(MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(content, end)))
                 .isEqualTo(Arrays.copyOfRange(content, end, content.length));
