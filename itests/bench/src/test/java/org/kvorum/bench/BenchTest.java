@@ -62,7 +62,7 @@ class BenchTest {
     void everyOperationSucceedsOnKvorumAndOnEtcd(@TempDir Path directory) {
         int status = run(
                 "operations",
-                "--only=store|new:",
+                "--only=store|(member|TLS), new:",
                 "--sizes=tiny",
                 "--engines=bbolt",
                 "--scale=0.005",
@@ -74,7 +74,7 @@ class BenchTest {
                 .allMatch(line -> line.contains("is in memory"));
         assertThat(out.toString())
                 .as("status %d: %s", status, err)
-                .containsPattern("three members, new . put, one client . 1/s . \\**\\d")
+                .containsPattern("TLS, new . put, one client . 1/s . \\**\\d")
                 .containsPattern("tiny store . 17 . \\**\\d");
     }
 

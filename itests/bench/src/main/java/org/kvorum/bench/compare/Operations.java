@@ -27,7 +27,7 @@ public record Operations(
         var common = RequestOperations.ofOneMember();
         if (scale >= 1) {
             comparison.narrator().note("warming up the clients, so that the first server has no disadvantage");
-            new Operations(only, sizes, 0.1, kvorumctl, tool)
+            new Operations(Pattern.compile("transaction|" + only), sizes, 0.1, kvorumctl, tool)
                     .requests(comparison.ofLastServer(), new Speeds(), "one member", 1, null, common);
         }
         var speeds = new Speeds();

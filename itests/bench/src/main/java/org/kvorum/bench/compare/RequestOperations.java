@@ -55,15 +55,15 @@ final class RequestOperations {
     private static final Codec<Integer> NUMBER = Codec.text(String::valueOf, Integer::valueOf);
     private static final int CONTENDERS = 8;
 
-    private static final Operation ONE_PUTS = rate("put, one client", site -> site.rate(PUT, 1, 1_500));
+    private static final Operation ONE_PUTS = rate("put, one client", site -> site.rate(PUT, 1, 1_000));
     private static final Operation ONE_READS = rate("read, one client", site -> site.rate(READ, 1, 3_000));
     private static final Operation MANY_PUT = rate("put, 1,000 clients", site -> site.rate(PUT, 1_000, 20_000));
     private static final Operation LARGE_PUT =
             rate("put 1 MB", site -> site.rate(new PutLoad(LARGE_KEYS, LARGE_VALUES), 1, 60));
     private static final Operation LARGE_READ = rate("read 1 MB", site -> site.rate(new RangeLoad(LARGE_KEYS), 1, 200));
-    private static final Operation WATCH_LATENCY = time("watch: from a put to its event", site -> events(site, 1, 500));
+    private static final Operation WATCH_LATENCY = time("watch: from a put to its event", site -> events(site, 1, 300));
     private static final Operation CTL_GET =
-            time("ctl get, as a process", site -> site.median(7, _ -> site.ctl(VALUE, "get", TEXT)));
+            time("ctl get, as a process", site -> site.median(5, _ -> site.ctl(VALUE, "get", TEXT)));
 
     private RequestOperations() {}
 
@@ -88,12 +88,12 @@ final class RequestOperations {
         return List.of(
                 ONE_PUTS,
                 ONE_READS,
-                rate("transaction, one client", site -> site.rate(new TxnLoad(KEYS, VALUES), 1, 1_000)),
+                rate("transaction, one client", site -> site.rate(new TxnLoad(KEYS, VALUES), 1, 400)),
                 LARGE_PUT,
                 LARGE_READ,
                 rate(
                         "JSON put",
-                        site -> site.rate(1, 800, _ -> site.http("/v3/kv/put", key + "," + value + "}", "revision"))),
+                        site -> site.rate(1, 500, _ -> site.http("/v3/kv/put", key + "," + value + "}", "revision"))),
                 rate("JSON get", site -> site.rate(1, 1_000, _ -> site.http("/v3/kv/range", key + "}", value))),
                 time("watch: create 20,000", RequestOperations::createWatches),
                 WATCH_LATENCY,
@@ -104,7 +104,7 @@ final class RequestOperations {
                         "lease: grant and revoke",
                         site -> site.rate(
                                 1,
-                                300,
+                                100,
                                 _ -> site.client().leases().revoke(lease(site)).join())),
                 rate("lease: renew", RequestOperations::renew),
                 rate("lock service: lock and unlock", site -> acquire(site, "v3lockpb.Lock/", "Lock", "Unlock")),
@@ -113,7 +113,7 @@ final class RequestOperations {
                         site -> acquire(site, "v3electionpb.Election/", "Campaign", "Resign")),
                 rate(
                         "Java client: put",
-                        site -> site.rate(1, 500, _ -> site.client().sync().put(TEXT, VALUE))),
+                        site -> site.rate(1, 300, _ -> site.client().sync().put(TEXT, VALUE))),
                 rate("Java client: get", site -> site.rate(1, 1_000, _ -> get(site.client()))),
                 rate(
                         "Java client: lock",
@@ -126,7 +126,7 @@ final class RequestOperations {
                         site -> contend(site, 3, new DistributedSemaphore(site.client(), "pool", 3, TTL)::acquire)),
                 rate("Java client: STM", RequestOperations::increment),
                 rate("gateway: read", site -> proxied(site, "gateway", READ, 1_500)),
-                rate("gRPC proxy: put", site -> proxied(site, "grpc-proxy", PUT, 500)),
+                rate("gRPC proxy: put", site -> proxied(site, "grpc-proxy", PUT, 300)),
                 rate("gRPC proxy: read", site -> proxied(site, "grpc-proxy", READ, 1_000)),
                 CTL_GET,
                 time("shell get, as a process (etcd: ctl get)", RequestOperations::shellGet),
@@ -143,10 +143,10 @@ final class RequestOperations {
             var etcdTool = new EtcdTool(tool);
             var put = List.of("put", "--sequential-keys", "--key-space-size=100000", "--val-size=256");
             var read = List.of("range", KEY, "--consistency=l");
-            all.add(rate("etcd's tool: put, one client", site -> etcdTool.rate(site, put, 1, 1_200)));
+            all.add(rate("etcd's tool: put, one client", site -> etcdTool.rate(site, put, 1, 800)));
             all.add(rate("etcd's tool: read, one client", site -> etcdTool.rate(site, read, 1, 2_500)));
-            all.add(rate("etcd's tool: put, 1,000 clients", site -> etcdTool.rate(site, put, 1_000, 20_000)));
-            all.add(rate("etcd's tool: read, 1,000 clients", site -> etcdTool.rate(site, read, 1_000, 30_000)));
+            all.add(rate("etcd's tool: put, 1,000 clients", site -> etcdTool.rate(site, put, 1_000, 15_000)));
+            all.add(rate("etcd's tool: read, 1,000 clients", site -> etcdTool.rate(site, read, 1_000, 20_000)));
         }
         all.add(WATCH_LATENCY);
         all.add(time("transfer leadership", RequestOperations::moveLeader));
@@ -232,7 +232,7 @@ final class RequestOperations {
         long lease = lease(site);
         try (Engine engine = site.engine(1)) {
             Link link = engine.links().all().getFirst();
-            double rate = site.rate(1, 200, _ -> {
+            double rate = site.rate(1, 100, _ -> {
                 byte[] held = call(link, service + take, out -> {
                     Wire.bytes(out, 1, take.getBytes(StandardCharsets.US_ASCII));
                     Wire.number(out, 2, lease);

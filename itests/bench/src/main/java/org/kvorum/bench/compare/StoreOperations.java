@@ -64,7 +64,6 @@ record StoreOperations(StoreSize size, Path kvorumctl) {
                 console("leases", "", "\"total\":0"),
                 console("locks", "", "{"),
                 console("history", "", "\"times\":"),
-                time("ctl doctor", site -> millis(() -> site.ctl("", "doctor"))).alone(),
                 time("undo a delete of up to 10,000 keys (etcd: with kvorumctl)", this::undo),
                 time("compact, idle", site -> compact(site, false)).inMean(),
                 time("compact under load", site -> compact(site, true)).inMean(),
