@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpClient.Version;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -38,6 +44,25 @@ class TrainedStartTest {
             }
 
             assertThat(Files.readString(compilations)).containsPattern(" 2 +org.kvorum.rpc.service.KvService::range ");
+        }
+    }
+
+    @Test
+    void theCodeOfTheGatewayIsCompiledEarlyToo() throws Exception {
+        var compilations = directory.resolve("compilations");
+        try (var member = startWith("-Xbatch -Xlog:jit+compilation=debug:file=" + compilations);
+                var http = HttpClient.newBuilder().version(Version.HTTP_1_1).build()) {
+            requireCache(member);
+            var request = HttpRequest.newBuilder(URI.create(member.clientUrls().get(0) + "/v3/kv/range"))
+                    .POST(BodyPublishers.ofString("{\"key\":\"aw==\"}"))
+                    .build();
+
+            for (int i = 0; i < 500; i++) {
+                assertThat(http.send(request, BodyHandlers.discarding()).statusCode())
+                        .isEqualTo(200);
+            }
+
+            assertThat(Files.readString(compilations)).containsPattern(" 2 +org.kvorum.rpc.gateway.JsonGateway::open ");
         }
     }
 

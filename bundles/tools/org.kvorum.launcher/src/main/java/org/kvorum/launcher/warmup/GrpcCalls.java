@@ -11,8 +11,9 @@ import java.nio.charset.StandardCharsets;
 import org.kvorum.bytes.wire.WireWriter;
 
 /**
- * A minimal gRPC client for small messages on one connection. The classes of a full client would end up in the AOT
- * cache, and each start would compile its methods, although the server never needs them. One thread only.
+ * A minimal gRPC client on one connection. The classes of a full client would end up in the AOT cache, and each start
+ * would compile its methods, although the server never needs them. It ignores flow control, so all its requests
+ * together must fit into the server's window of 16 MiB, and those of a stream into 1 MiB. One thread only.
  */
 final class GrpcCalls implements Closeable {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -34,7 +35,7 @@ final class GrpcCalls implements Closeable {
 
     private final Socket socket;
     private final DataInputStream in;
-    private final ByteBuffer out = ByteBuffer.allocate(FRAME_BYTES_MAX);
+    private final ByteBuffer out = ByteBuffer.allocate(2 * FRAME_BYTES_MAX);
     private int stream = -1;
 
     GrpcCalls(Socket socket) throws IOException {
@@ -79,12 +80,17 @@ final class GrpcCalls implements Closeable {
     }
 
     private void exchange(int id, int flags, WireWriter message) throws IOException {
-        frame(DATA, flags, id, 1 + Integer.BYTES + message.length())
+        var data = ByteBuffer.allocate(1 + Integer.BYTES + message.length())
                 .put((byte) 0)
                 .putInt(message.length())
-                .put(message.backingArray(), 0, message.length());
-        socket.getOutputStream().write(out.array(), 0, out.position());
-        out.clear();
+                .put(message.backingArray(), 0, message.length())
+                .array();
+        for (int sent = 0; sent < data.length; sent += FRAME_BYTES_MAX) {
+            int length = Math.min(FRAME_BYTES_MAX, data.length - sent);
+            frame(DATA, sent + length == data.length ? flags : 0, id, length).put(data, sent, length);
+            socket.getOutputStream().write(out.array(), 0, out.position());
+            out.clear();
+        }
         awaitMessage(id);
     }
 

@@ -27,11 +27,12 @@ import org.kvorum.text.HostPort;
  */
 record TrainingClient(URI url) {
     /** How often each common request is sent, so that the JVM compiles its methods. */
-    private static final int ROUNDS = 300;
+    static final int ROUNDS = 300;
 
     private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
     private static final int LARGE_VALUE_BYTES = 10_000;
     private static final int LARGE_VALUES = 120;
+    private static final int HUGE_VALUE_BYTES = 1_000_000;
     private static final long LEASE = 1;
     private static final long RETRY_MILLIS = 50;
 
@@ -82,6 +83,43 @@ record TrainingClient(URI url) {
             calls.call("Maintenance/Status", message());
             calls.call("Cluster/MemberList", message());
         }
+    }
+
+    /** Creates watches that have missed events, and cancels them. */
+    void createWatches() throws IOException {
+        try (var calls = new GrpcCalls(connect())) {
+            int watches = calls.open("Watch/Watch");
+            repeat(i -> {
+                calls.ask(
+                        watches,
+                        message()
+                                .bytes(1, keyed(i).varint(3, 1).varint(7, i + 1).toBytes()));
+                calls.call("KV/DeleteRange", keyed(ROUNDS));
+                calls.ask(watches, message().message(2, cancel -> cancel.varint(1, i + 1)));
+            });
+        }
+    }
+
+    /** Grants and revokes leases with a key each. */
+    void leases() throws IOException {
+        try (var calls = new GrpcCalls(connect())) {
+            repeat(i -> {
+                calls.call("Lease/LeaseGrant", message().varint(1, 600).varint(2, i + 1));
+                calls.call("KV/Put", keyed(ROUNDS).varint(3, i + 1));
+                calls.call("Lease/LeaseRevoke", message().varint(1, i + 1));
+            });
+        }
+    }
+
+    /** Writes and reads values of many frames, on a new connection each. Most are 100 kB, to need little memory. */
+    void hugeValues() throws IOException {
+        repeat(i -> {
+            try (var calls = new GrpcCalls(connect())) {
+                var value = Bytes.wrap(new byte[i % 50 == 0 ? HUGE_VALUE_BYTES : HUGE_VALUE_BYTES / 10]);
+                calls.call("KV/Put", keyed(ROUNDS).bytes(2, value));
+                calls.callToEnd("KV/Range", keyed(ROUNDS));
+            }
+        });
     }
 
     /** Sends health probes to a peer URL. They are most of the work of an idle cluster. */
@@ -149,10 +187,17 @@ record TrainingClient(URI url) {
         return new WireWriter(2 * VALUE.length());
     }
 
-    /** Requests the member's health, and reads a key through the JSON gateway. */
-    void http() throws IOException {
-        http("GET /health", "");
-        http("POST /v3/kv/range", "{\"key\":\"aw==\"}");
+    /** Writes and reads a key through the JSON gateway, and requests what a monitoring system does. */
+    void http(int rounds) throws IOException {
+        var key = "{\"key\":\"aw==\"";
+        for (int round = 0; round < rounds; round++) {
+            http("POST /v3/kv/put", key + ",\"value\":\"" + "dnZ2".repeat(64) + "\"}");
+            http("POST /v3/kv/range", key + "}");
+            http("GET /health", "");
+            if (round % 10 == 0) {
+                http("GET /metrics", "");
+            }
+        }
     }
 
     private void http(String target, String body) throws IOException {
@@ -160,7 +205,10 @@ record TrainingClient(URI url) {
             var request = target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            var _ = socket.getInputStream().readAllBytes();
+            var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+            if (!response.startsWith("HTTP/1.1 200")) {
+                throw new IOException(target + " has failed: " + response);
+            }
         }
     }
 

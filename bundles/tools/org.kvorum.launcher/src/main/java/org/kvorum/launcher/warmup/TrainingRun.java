@@ -126,6 +126,9 @@ public final class TrainingRun implements LifecycleListener {
             var single = client(context, SINGLE, singleUrl);
             single.putAndGet();
             single.updateWatchedKeys();
+            single.createWatches();
+            single.leases();
+            single.http(TrainingClient.ROUNDS);
             single = restart(context, "http");
             single.get();
             single.largeValues();
@@ -133,7 +136,7 @@ public final class TrainingRun implements LifecycleListener {
             cluster(context, "https");
             var secure = restart(context, "https");
             secure.get();
-            secure.http();
+            secure.http(1);
         } catch (IOException | InterruptedException | RuntimeException e) {
             fail(e);
         }
@@ -188,6 +191,10 @@ public final class TrainingRun implements LifecycleListener {
             client(context, names.get(i), clientUrls.get(i)).putAndGet();
         }
         if (peerScheme.equals("http")) {
+            for (var url : clientUrls) {
+                new TrainingClient(url).updateWatchedKeys();
+            }
+            new TrainingClient(clientUrls.get(0)).hugeValues();
             try (var peers = service(context, TransportFactory.class).openClient(service(context, Environment.class))) {
                 new TrainingClient(peerUrls.get(0)).probe(peers);
             }
