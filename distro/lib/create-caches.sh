@@ -32,7 +32,7 @@ train() { # OPTION...: a training run of $program. For kvorumctl, a member start
         member -XX:TieredStopAtLevel=2 -Dkeystore.pkcs12.keyPbeIterationCount=1 "$@" -jar "$jar"
     else
         member -XX:TieredStopAtLevel=1 -jar "$home/lib/kvorum.jar" env KVORUM_ARCHIVE=no "KVORUM_JAVA_HOME=$java_home" \
-            "KVORUM_JAVA_OPTS=-Dkvorumctl.training=true" "JDK_JAVA_OPTIONS=$(printf '"%s" ' "$@")" "$home/bin/kvorumctl"
+            "KVORUM_JAVA_OPTS=-Dkvorumctl.training=$name" "JDK_JAVA_OPTIONS=$(printf '"%s" ' "$@")" "$home/bin/kvorumctl"
     fi
 }
 create() {
@@ -40,8 +40,9 @@ create() {
     train -XX:AOTMode=record "$@" && run "$program" '' -XX:AOTMode=create "$@" "-XX:AOTCache=$new" -jar "$jar"
 }
 
-for program in kvorum kvorumctl; do
-    name=$program.aot jar=$home/lib/$program.jar new=$scratch/$program.aot
+for name in kvorum.aot kvorumctl.aot kvorumctl-tls.aot; do
+    program=${name%%[-.]*} new=$scratch/$name
+    jar=$home/lib/$program.jar
     [ "$program" = kvorum ] || unset KVORUM_JAVA_OPTS # these are the options of members
     if ! allows_cache; then
         log warn 'a JVM cache is not created, because it cannot be used with these JVM options' "$(field path "$caches/$name")"

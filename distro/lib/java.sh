@@ -36,7 +36,7 @@ allows_cache() { # with these options, the JVM would ignore an AOT cache, or ref
         *CompactObject* | *-Xshare* | *SharedArchive* | *kvorum.isolated*) false ;;
     esac
 }
-find_cache() { # sets cache to the file for the jar $1, or to nothing
+find_cache() { # sets cache to the file with the name $1, or to nothing
     cache=$caches/$1.aot
     { [ -r "$cache" ] && [ "$KVORUM_ARCHIVE" != no ] && allows_cache; } || cache=
 }

@@ -39,6 +39,7 @@ if [ -z "$KVORUM_JAVA_HOME$java_home" ]; then
     java=$(command -v java) && java=$(readlink -f "$java") && consider "${java%/bin/java}"
     for jdk in /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/*jdk* /Library/Java/JavaVirtualMachines/*/Contents/Home \
         "${HOME:-/nonexistent}"/.sdkman/candidates/java/*; do
+        [ "$java_version" != 25 ] || break
         [ -L "$jdk" ] || consider "$jdk" found
     done
     # With macOS, jenv and asdf, java is a stub. Querying it starts a JVM, so that comes last.

@@ -12,8 +12,11 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 @FunctionalInterface
 public interface CertificateCheck {
-    /** Accepts every verified certificate. */
-    CertificateCheck NONE = (certificate, address) -> {};
+    /** Accepts every verified certificate. It is no lambda, which the AOT cache could not hold here. */
+    CertificateCheck NONE = new CertificateCheck() {
+        @Override
+        public void check(X509Certificate certificate, String address) {}
+    };
 
     /**
      * Checks a certificate.

@@ -27,8 +27,12 @@ public final class CtlMain {
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         // allows the bundles to change the global state of the JVM
         System.setProperty("kvorum.standalone", "true");
-        if (Boolean.getBoolean("kvorumctl.training")) {
-            CtlTrainingRun.run(words[0], words[1], words[2], words[3]);
+        var cache = System.getProperty("kvorumctl.training");
+        if (cache != null) {
+            CtlTrainingRun.run(words[0]);
+            if (cache.contains("tls")) {
+                CtlTrainingRun.runWithTls(words[1], words[2], words[3]);
+            }
             return;
         }
         var exit = new Exit();

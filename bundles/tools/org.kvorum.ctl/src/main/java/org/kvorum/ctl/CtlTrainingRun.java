@@ -2,7 +2,6 @@
 package org.kvorum.ctl;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,26 +22,29 @@ final class CtlTrainingRun {
     private CtlTrainingRun() {}
 
     /**
-     * Runs the commands. The certificate is also the CA.
+     * Runs the commands without TLS.
      *
      * @throws IOException if a command fails, because the cache would be incomplete
      */
-    static void run(String plainUrl, String secureUrl, String certificate, String key) throws IOException {
+    static void run(String plainUrl) throws IOException {
         for (var words : LINES) {
             run(words, plainUrl, true);
         }
         run(List.of("get", "--no-such-flag"), plainUrl, false);
+    }
+
+    /** The certificate is also the CA. */
+    static void runWithTls(String secureUrl, String certificate, String key) throws IOException {
         run(List.of("get", "key", "--cacert=" + certificate, "--cert=" + certificate, "--key=" + key), secureUrl, true);
     }
 
     /** The script discards the output. The user's variables stay out, because they may contradict the flags. */
     private static void run(List<String> words, String url, boolean valid) throws IOException {
-        var all = new ArrayList<>(words);
-        all.add("--endpoints=" + url);
         var variables = new HashMap<>(Map.copyOf(System.getenv()));
         variables.keySet().removeIf(name -> name.startsWith("ETCDCTL_"));
-        if (CtlMain.run(all, CtlMain.standardStreams(), variables, new Exit()) != 0 && valid) {
-            throw new IOException("the training run failed at " + all);
+        variables.put("ETCDCTL_ENDPOINTS", url);
+        if (CtlMain.run(words, CtlMain.standardStreams(), variables, new Exit()) != 0 && valid) {
+            throw new IOException("the training run failed at " + words);
         }
     }
 }

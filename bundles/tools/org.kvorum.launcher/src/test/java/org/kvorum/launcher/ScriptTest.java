@@ -228,6 +228,11 @@ class ScriptTest {
         assertThat(argumentsOf("kvorum", variables)).contains(prefix + "/kvorum.aot");
         assertThat(argumentsOf("kvorumutl", variables)).contains(prefix + "/kvorum.aot");
         assertThat(argumentsOf("kvorumctl", variables)).contains(prefix + "/kvorumctl.aot");
+        for (var name : List.of("ETCDCTL_ENDPOINTS", "ETCDCTL_CACERT", "ETCDCTL_CERT")) {
+            var secure = new HashMap<>(variables);
+            secure.put(name, name.endsWith("CERT") ? "file" : "https://host:2379");
+            assertThat(argumentsOf("kvorumctl", secure)).contains(prefix + "/kvorumctl-tls.aot");
+        }
         variables.put("KVORUM_ARCHIVE", "no");
         assertThat(argumentsOf("kvorum", variables)).doesNotContain(prefix);
     }
@@ -266,7 +271,7 @@ class ScriptTest {
         var otherBuild = Files.createDirectories(home.resolve("lib/cache/old-25"));
         var otherUpdate = Files.createDirectories(jvmCaches("25.0.1"));
         var otherJdk = Files.createDirectories(jvmCaches("26"));
-        assertThat(finish(createCaches(jdk)).err()).hasLineCount(2);
+        assertThat(finish(createCaches(jdk)).err()).hasLineCount(3);
         assertThat(List.of(otherBuild, otherUpdate)).noneMatch(Files::exists);
         assertThat(otherJdk).exists();
         var cache = Files.writeString(jvmCaches("25").resolve("kvorum.aot"), "earlier");

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -137,7 +136,8 @@ public final class Dialer implements MemberConnector {
         }
         var servers = new ArrayList<List<SocketAddress>>();
         for (var family : families.values()) {
-            family.sort(Comparator.comparing(SocketAddress::toString));
+            // The AOT cache cannot hold the lambda of Comparator.comparing, and creating one delays kvorumctl.
+            family.sort((one, other) -> one.toString().compareTo(other.toString()));
             for (int i = 0; i < family.size(); i++) {
                 if (i == servers.size()) {
                     servers.add(new ArrayList<>());
