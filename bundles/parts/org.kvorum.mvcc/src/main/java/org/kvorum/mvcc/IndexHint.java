@@ -5,7 +5,6 @@ import static org.kvorum.bytes.wire.WireReader.BYTES;
 import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
@@ -101,6 +100,9 @@ record IndexHint(int slot, long revision, int checksum) {
             switch (in.tag()) {
                 case BYTES + REST_OF_KEY -> {
                     var rest = in.bytes();
+                    if (fields[SHARED] < 0 || fields[SHARED] > key.length) {
+                        throw new WireFormatException("a key shares more than the previous one has");
+                    }
                     key = Arrays.copyOf(key, (int) fields[SHARED] + rest.length());
                     rest.copyTo(key, (int) fields[SHARED]);
                 }
@@ -115,7 +117,10 @@ record IndexHint(int slot, long revision, int checksum) {
                     Arrays.fill(fields, 0);
                 }
                 case VARINT + LEASE -> {
-                    receiver.accept(Objects.requireNonNull(entry), in.varint());
+                    if (entry == null) {
+                        throw new WireFormatException("a key has no change");
+                    }
+                    receiver.accept(entry, in.varint());
                     entry = null;
                 }
                 default -> throw new WireFormatException("the field " + in.field() + " is unknown");

@@ -10,9 +10,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.backup.format.BackupTarget;
 import org.kvorum.client.net.ClientFramesTarget;
 import org.kvorum.client.recipe.InstanceTarget;
 import org.kvorum.http.http2.HpackTarget;
+import org.kvorum.mvcc.HintTarget;
 import org.kvorum.rpc.gateway.JsonTarget;
 
 /** The entry point for Jazzer, which {@code itests/wire/fuzz} starts. */
@@ -24,6 +26,8 @@ public final class Fuzzer {
     static final Map<String, Supplier<FuzzTarget>> TARGETS = new TreeMap<>(Map.ofEntries(
             Map.entry("log", LogTarget::new),
             Map.entry("database", DatabaseTarget::new),
+            Map.entry("hint", HintTarget::new),
+            Map.entry("backup", BackupTarget::new),
             Map.entry("peer", PeerTarget::new),
             Map.entry("frames", FramesTarget::new),
             Map.entry("hpack", HpackTarget::new),

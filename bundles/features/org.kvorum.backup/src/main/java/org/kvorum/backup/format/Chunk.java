@@ -110,7 +110,7 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
         }
     }
 
-    private static Chunk decode(ByteBuffer in) {
+    static Chunk decode(ByteBuffer in) {
         if (in.getLong() != MAGIC) {
             throw new IllegalArgumentException("unknown format");
         }
