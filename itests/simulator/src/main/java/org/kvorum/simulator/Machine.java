@@ -79,9 +79,18 @@ final class Machine {
     static final Path FORCED_FILE = Path.of("/data/member/kvorum/forced");
 
     /** The methods of the store that never read the disk. */
-    private static final Set<String> IN_MEMORY =
-            Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "batchBytes", "usage",
-            "publish", "unpublishedBytes", "isCompactingIndex", "writtenRevision");
+    private static final Set<String> IN_MEMORY = Set.of(
+            "revision",
+            "compactRevision",
+            "estimateKeys",
+            "keys",
+            "indexBytes",
+            "batchBytes",
+            "usage",
+            "publish",
+            "unpublishedBytes",
+            "isCompactingIndex",
+            "writtenRevision");
 
     private static final int SPARE = 250;
     private static final long SMALL_CACHE_BYTES = 64 << 10;
@@ -765,7 +774,8 @@ final class Machine {
                     && arguments[0] instanceof PutRequest put
                     && !(put.prevKv() || put.ignoreValue() || put.ignoreLease());
             if (run.simulation.inLoop(RAFT_LOOP) && blind) {
-                run.trace.count("puts applied by the " + (run.simulation.inLoop("kvorum-wal") ? "WAL" : "Raft") + " loop");
+                run.trace.count(
+                        "puts applied by the " + (run.simulation.inLoop("kvorum-wal") ? "WAL" : "Raft") + " loop");
             } else if (run.simulation.inLoop(RAFT_LOOP) && !IN_MEMORY.contains(method)) {
                 run.violation("Raft loop", World.stack(new AssertionError(name + " reads the store: " + method)));
             }

@@ -288,7 +288,8 @@ class ApplicationThreadsTest {
         private void callback() {
             var thread = Thread.currentThread();
             applicationThreads.put(thread, "a callback of " + name);
-            boolean allowed = thread.getName().matches("application|kvorum-(client-future|client-listener|client-loss|ready)");
+            boolean allowed =
+                    thread.getName().matches("application|kvorum-(client-future|client-listener|client-loss|ready)");
             if (!allowed) {
                 violations.add("a callback of " + name + " runs on " + thread.getName());
             }

@@ -45,8 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries on its own loop, in order and in batches. While that loop is idle, the caller applies a
- * lone put itself. The changes of a batch become visible together;
- * then the waiting requests are answered.
+ * lone put itself. The changes of a batch become visible together; then the waiting requests are answered.
  *
  * <p>Skips entries that the store already contains: after a restart, the engine may be ahead of the log's snapshot.
  */

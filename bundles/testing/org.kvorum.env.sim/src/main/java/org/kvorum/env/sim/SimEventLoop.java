@@ -61,7 +61,7 @@ final class SimEventLoop implements EventLoop {
         if (stopped
                 || inLoop()
                 || now < busyUntil
-|| now + FAST_NANOS < simulation.leavesAt()
+                || now + FAST_NANOS < simulation.leavesAt()
                 || jobs.stream().anyMatch(job -> !job.timer())) {
             execute(task);
             return;
