@@ -330,8 +330,12 @@ final class AuditLog implements AutoCloseable {
         return text.length() <= charsMax ? text : text.substring(0, charsMax) + "...";
     }
 
+    boolean blocks() {
+        return policy.blocks();
+    }
+
     private void add(String line) {
-        if (policy.blocks() && !closed) {
+        if (blocks() && !closed) {
             room.acquireUninterruptibly();
         } else if (closed || !room.tryAcquire()) {
             dropped.increment();

@@ -71,6 +71,11 @@ public final class FilePolicyFactory implements PolicyFactory {
         }
 
         @Override
+        public boolean blocks() {
+            return log != null && log.blocks();
+        }
+
+        @Override
         public WatchCount watchesOf(Caller caller) {
             return accounts.of(caller);
         }

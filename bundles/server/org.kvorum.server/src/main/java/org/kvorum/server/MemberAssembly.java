@@ -418,6 +418,7 @@ final class MemberAssembly {
                 raft.applying,
                 runtime.environment().memory(),
                 runtime.failPoints(),
+                state.policy.blocks(),
                 runtime.tracer());
     }
 

@@ -30,6 +30,9 @@ public interface RequestPolicy extends AutoCloseable {
     @Nullable
     Completion charge(AdmissionRequest request, Caller caller);
 
+    /** Returns whether {@link Completion#end} may wait for the audit log's file. The answer never changes. */
+    boolean blocks();
+
     /** Returns the count of a caller's open watches. */
     WatchCount watchesOf(Caller caller);
 

@@ -60,6 +60,9 @@ public final class Applier {
 
     private static final int BRIEF_BYTES_MAX = 16 << 10;
 
+    /** A put that has waited longer gains nothing from a shortcut, and its response may be logged as slow. */
+    private static final Duration BRIEF_WAIT_MAX = Duration.ofMillis(20);
+
     /** A batch also ends when its events and results need this much memory. */
     private static final long BATCH_BYTES = 4L << 20;
 
@@ -110,6 +113,7 @@ public final class Applier {
     private final LatencyMeter latency;
     private final long pendingBytesMax;
     private final FailPoints failPoints;
+    private final boolean mayBlock;
     private final Supplier<@Nullable Tracer> tracer;
 
     private final ConcurrentLinkedQueue<Work> incoming = new ConcurrentLinkedQueue<>();
@@ -141,6 +145,11 @@ public final class Applier {
 
     private record Answer(long requestId, CommandExecutor.Outcome outcome) {}
 
+    /**
+     * Creates the applier.
+     *
+     * @param responsesBlock whether completing a request may wait for a file
+     */
     public Applier(
             EventLoop loop,
             Backend backend,
@@ -154,8 +163,10 @@ public final class Applier {
             LatencyMeter latency,
             MemoryBudget memory,
             FailPoints failPoints,
+            boolean responsesBlock,
             Supplier<@Nullable Tracer> tracer) {
         this.failPoints = failPoints;
+        this.mayBlock = responsesBlock || !FailPoints.NONE.equals(failPoints);
         this.tracer = tracer;
         this.loop = loop;
         this.backend = backend;
@@ -185,19 +196,23 @@ public final class Applier {
 
     /**
      * Returns whether the thread of the consensus may apply the entries itself: a single small put, which reads nothing
-     * from the store. A fail point may block.
+     * from the store, and writes no line to a log.
      */
     private boolean isBrief(List<Entry> entries) {
-        if (entries.size() != 1 || !FailPoints.NONE.equals(failPoints)) {
+        if (entries.size() != 1 || mayBlock) {
             return false;
         }
         var entry = entries.getFirst();
+        if (entry.type() != EntryType.NORMAL
+                || entry.data().isEmpty()
+                || entry.data().length() > BRIEF_BYTES_MAX) {
+            return false;
+        }
         try {
-            return entry.type() == EntryType.NORMAL
-                    && !entry.data().isEmpty()
-                    && entry.data().length() <= BRIEF_BYTES_MAX
-                    && Envelope.decode(entry.data()).command() instanceof PutRequest put
-                    && !(put.prevKv() || put.ignoreValue() || put.ignoreLease());
+            var envelope = Envelope.decode(entry.data());
+            return envelope.command() instanceof PutRequest put
+                    && !(put.prevKv() || put.ignoreValue() || put.ignoreLease())
+                    && !proposals.hasWaited(envelope.requestId(), BRIEF_WAIT_MAX);
         } catch (WireFormatException e) {
             // The loop reports it, or skips the entry.
             return false;

@@ -178,6 +178,12 @@ public final class Proposals<T> {
         return waiting.containsKey(requestId);
     }
 
+    /** Returns whether the request has a response here that has been pending for longer than the time. */
+    public boolean hasWaited(long requestId, Duration time) {
+        var entry = waiting.get(requestId);
+        return entry != null && ticker.nanos() - (entry.deadlineNanos - timeoutNanos) > time.toNanos();
+    }
+
     /** Fails the request. */
     public void fail(long requestId, ErrorCode error) {
         var future = take(requestId);

@@ -91,6 +91,7 @@ final class OfflineMachine implements AutoCloseable {
                 new LatencyMeter(NO_CLOCK),
                 parts.environment().memory(),
                 FailPoints.NONE,
+                false,
                 () -> null);
     }
 
