@@ -42,20 +42,26 @@ final class RowPairs extends AbstractList<Bytes> implements StoredPairs {
 
     @Override
     public Bytes get(int index) {
-        return reader.readAll(rows.subList(index, index + 1))[0];
+        var pair = reader.readAll(rows.subList(index, index + 1))[0];
+        requireLength(index, pair.length());
+        return pair;
     }
 
     @Override
     public void copyTo(int from, int to, ByteBuffer target, int[] positions) {
         reader.read(rows.subList(from, to), (index, pair) -> {
-            if (pair.remaining() != lengths[from + index]) {
-                throw new IllegalStateException("a record has " + pair.remaining() + " bytes, but the index says "
-                        + lengths[from + index] + ": restore the member from a snapshot");
-            }
+            requireLength(from + index, pair.remaining());
             target.put(positions[index], pair, pair.position(), pair.remaining());
         });
         if (to == rows.size()) {
             release();
+        }
+    }
+
+    private void requireLength(int index, int bytes) {
+        if (bytes != lengths[index]) {
+            throw new IllegalStateException("a record has " + bytes + " bytes, but the index says " + lengths[index]
+                    + ": restore the member from a snapshot");
         }
     }
 
