@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
@@ -185,11 +187,13 @@ final class HubStream implements WatchStream {
         var range = request.range();
         long current = hub.currentRevision();
         // The user may have lost the permission while the request waited.
-        var refusal = refusalAtArrival.isEmpty() ? hub.laterRefusal(request.caller(), range) : refusalAtArrival;
+        var refusal = refusalAtArrival.isEmpty() ? hub.refusal(request.caller().lasting(), range) : refusalAtArrival;
         if (request.startRevision() < 0) {
             refuse(current, "etcdserver: mvcc: required revision has been compacted");
         } else if (!refusal.isEmpty()) {
             refuse(current, refusal);
+        } else if (hub.hasLoginEnded(request.caller())) {
+            endWithLogin();
         } else if (range.isEmpty()) {
             refuse(current, "mvcc: watcher range is empty");
         } else if (request.watchId() != 0 && watchers.containsKey(request.watchId())) {
@@ -241,14 +245,22 @@ final class HubStream implements WatchStream {
         }
     }
 
-    /** Ends the watchers whose callers have lost their permission. */
+    /** Ends the watchers whose callers have lost their permission, and the stream if their login has ended. */
     void checkAccess() {
         for (var watcher : List.copyOf(watchers.values())) {
-            var refusal = hub.laterRefusal(watcher.caller, watcher.range);
+            var refusal = hub.refusal(watcher.caller.lasting(), watcher.range);
             if (!refusal.isEmpty()) {
                 cancelNow(watcher.id, refusal);
+            } else if (!closed && hub.hasLoginEnded(watcher.caller)) {
+                endWithLogin();
             }
         }
+    }
+
+    /** Clients log in again and resume after this status. Go's would drop a canceled watcher without an error. */
+    private void endWithLogin() {
+        close();
+        sink.failed(new RpcException(StatusCode.UNAVAILABLE, "etcdserver: the login has ended"));
     }
 
     /** Ends a watcher whose next revision was compacted. Its id stays in use until the client cancels it. */

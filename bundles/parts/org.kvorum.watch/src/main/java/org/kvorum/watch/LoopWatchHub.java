@@ -162,9 +162,8 @@ final class LoopWatchHub implements WatchHub {
         return options.access().refusal(caller, keys);
     }
 
-    /** The same for a watch that was allowed when it arrived. */
-    String laterRefusal(Caller caller, KeyRange keys) {
-        return options.access().laterRefusal(caller, keys);
+    boolean hasLoginEnded(Caller caller) {
+        return options.access().hasLoginEnded(caller);
     }
 
     @Override

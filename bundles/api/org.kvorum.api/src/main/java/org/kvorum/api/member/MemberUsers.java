@@ -22,8 +22,8 @@ public interface MemberUsers {
     CompletableFuture<String> authenticate(String username, String password, Caller caller);
 
     /**
-     * Invalidates a token, and cancels the watches that were created with it. Only on this member, because etcd's log
-     * has no entry for it. Returns whether it could.
+     * Invalidates a token, and ends the watch streams that use it. Only on this member, because etcd's log has no entry
+     * for it. Returns whether it could.
      */
     boolean logOut(String token);
 

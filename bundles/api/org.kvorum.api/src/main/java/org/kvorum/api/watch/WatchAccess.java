@@ -15,8 +15,8 @@ public interface WatchAccess {
     /** Returns the reason to reject the watch, as the client gets it; empty if the watch is allowed. */
     String refusal(Caller caller, KeyRange keys);
 
-    /** The same for a watch that was allowed when it arrived. Users and roles may have changed since. */
-    default String laterRefusal(Caller caller, KeyRange keys) {
-        return refusal(caller.lasting(), keys);
+    /** Returns whether the caller must log in again before its watches may continue. */
+    default boolean hasLoginEnded(Caller caller) {
+        return false;
     }
 }

@@ -141,12 +141,8 @@ public record PermissionChecker(AuthView auth, LeaseView lessor) implements Watc
 
     /** A watch outlasts the expiry of its token and the changes of other users, but not a logout or a new password. */
     @Override
-    public String laterRefusal(Caller caller, KeyRange keys) {
-        var refusal = auth.checkRead(caller.lasting(), keys);
-        if (refusal == null && !caller.token().isEmpty()) {
-            refusal = auth.hasLoggedOut(caller) ? ErrorCode.INVALID_AUTH_TOKEN : auth.checkLogin(caller);
-        }
-        return refusal == null ? "" : watchRefusal(RpcException.of(refusal));
+    public boolean hasLoginEnded(Caller caller) {
+        return !caller.token().isEmpty() && (auth.hasLoggedOut(caller) || auth.checkLogin(caller) != null);
     }
 
     /** Returns an error as etcd's clients expect it in the response to a watch. */

@@ -8,6 +8,7 @@ import static org.kvorum.server.LocalCluster.get;
 import static org.kvorum.server.LocalCluster.put;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,11 +23,13 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
+import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
@@ -266,34 +269,41 @@ final class AuthTest {
         var member = cluster.member("m");
         var leaving = logIn(member, "alice");
         var certificate = Caller.user("alice", member.users().auth().revision(), "");
-        var messages = new CopyOnWriteArrayList<WatchMessage>();
-        var stream = member.keys().watches().open(new WatchSink() {
-            @Override
-            public boolean isReady() {
-                return true;
-            }
-
-            @Override
-            public void send(WatchMessage message) {
-                messages.add(message);
-            }
-        });
+        var news = new CopyOnWriteArrayList<String>();
+        var streams = new ArrayList<WatchStream>();
         for (var caller : List.of(leaving, logIn(member, "alice"), logIn(member, "root"), certificate)) {
+            int number = streams.size();
+            var stream = member.keys().watches().open(new WatchSink() {
+                @Override
+                public boolean isReady() {
+                    return true;
+                }
+
+                @Override
+                public void send(WatchMessage message) {
+                    news.add(number + " events: " + message.events().size());
+                }
+
+                @Override
+                public void failed(RpcException reason) {
+                    news.add(number + " " + reason.code());
+                }
+            });
+            streams.add(stream);
             stream.create(WatchCreate.of(KeyRange.prefix(Bytes.utf8("a")), 0, caller));
         }
-        await(() -> messages.size() == 4);
+        await(() -> news.size() == 4);
 
         assertThat(member.users().logOut(leaving.token())).isTrue();
         assertThat(member.users().auth().identify(leaving.token(), "")).isEqualTo(Caller.rejected());
-        await(() -> messages.size() == 5);
+        await(() -> news.size() == 5);
         change(member, new AuthCommand.UserChangePassword("alice", ""));
         put(member, "a1", "later");
-        await(() -> messages.size() == 8);
+        await(() -> news.size() == 8);
 
-        assertThat(messages.subList(4, 8))
-                .map(message -> message.watchId() + message.cancelReason().replaceFirst(".*:", ""))
-                .containsExactlyInAnyOrder("0 invalid auth token", "1 revision of auth store is old", "2", "3");
-        stream.close();
+        assertThat(news.subList(4, 8))
+                .containsExactlyInAnyOrder("0 UNAVAILABLE", "1 UNAVAILABLE", "2 events: 1", "3 events: 1");
+        streams.forEach(WatchStream::close);
     }
 
     @Test
