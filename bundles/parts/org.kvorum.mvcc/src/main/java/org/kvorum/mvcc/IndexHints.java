@@ -169,7 +169,7 @@ final class IndexHints {
     private static void warn(Exception cause) {
         LOG.atWarn()
                 .addKeyValue("error", cause)
-                .log("failed to save the index hint file, so the next startup is slower; check the disk");
+                .log("failed to save the index hint file, so the next startup is slower");
     }
 
     /** The progress of a hint. */

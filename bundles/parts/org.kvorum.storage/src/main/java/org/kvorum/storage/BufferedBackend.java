@@ -47,7 +47,9 @@ public final class BufferedBackend implements Backend {
     private final BackendSeries series;
     private final Consumer<CorruptStoreException> corruption;
     private final FailPoints failPoints;
-    private final ReentrantLock engineLock = new ReentrantLock();
+    /** Fair, because a copy takes it again after each piece, while the apply loop may wait. */
+    private final ReentrantLock engineLock = new ReentrantLock(/* fair= */ true);
+
     private final WriteBuffers buffers;
     private final Bytes foundStamp;
     private final OptionalLong uncheckedKeyRecords;
@@ -613,6 +615,10 @@ public final class BufferedBackend implements Backend {
         engineLock.lock();
         try {
             buffers.checkUsable();
+            if (conversion != null) {
+                convertPiece(conversion);
+                return true;
+            }
             failPoints.reach(FailPoint.DEFRAG_BEFORE_COPY);
             long counted = fileBytes() - temporaryBytes;
             temporaryBytes = 0;

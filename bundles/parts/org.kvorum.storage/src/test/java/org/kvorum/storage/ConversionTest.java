@@ -92,6 +92,19 @@ final class ConversionTest {
     }
 
     @Test
+    void aDefragmentationBeforeAnyWriteFinishesTheCopy() {
+        try (var backend = open(target)) {
+            var done = backend.defragment();
+            loop.runAll();
+
+            assertThat(done).isCompleted();
+            try (var view = target.view()) {
+                assertThat(records(view).equals(model)).isTrue();
+            }
+        }
+    }
+
+    @Test
     void aRefusedStartCopiesNothing() {
         var unwritable = new FailingStore(0);
         try (var backend = open(unwritable)) {
