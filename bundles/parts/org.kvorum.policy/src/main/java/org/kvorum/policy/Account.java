@@ -126,6 +126,10 @@ final class Account implements RequestPolicy.WatchCount {
         watches++;
     }
 
+    synchronized boolean hasWatches() {
+        return watches > 0;
+    }
+
     @Override
     public synchronized void closeWatches(long count) {
         watches -= count;

@@ -154,7 +154,8 @@ final class AccountBook<K> {
                 unlimited++;
                 long used =
                         entry.getValue().counts().requests.sum.sum() - earlierRequests.getOrDefault(entry.getKey(), 0L);
-                if (used < least) {
+                // A stream keeps the account that it began with.
+                if (used < least && !entry.getValue().hasWatches()) {
                     least = used;
                     idlest = entry.getKey();
                 }

@@ -46,6 +46,17 @@ final class AccountBookTest {
     }
 
     @Test
+    void aNameWithAnOpenWatchKeepsItsAccount() {
+        var watching = book.of("watching");
+        watching.openWatch();
+        for (int i = 0; i < 10_000; i++) {
+            call("name" + i / 20);
+        }
+
+        assertThat(book.usage()).map(Usage::name).contains("watching", "name499");
+    }
+
+    @Test
     void aNameWithALimitKeepsItsAccount() {
         book.limit(name -> name.startsWith("limited") ? new Limit(1000, 0, 0, 0, 0, 0, 0) : Limit.NONE);
         var first = book.of("limited early");
