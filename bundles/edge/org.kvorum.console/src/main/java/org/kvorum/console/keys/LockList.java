@@ -43,6 +43,9 @@ public record LockList(KvorumMember member) {
 
     private static final Bytes WRITERS = Bytes.utf8("/write");
 
+    /** The value of the keys of a read-write lock. Exclusive locks can have the same names. */
+    private static final Optional<String> SHARED = Optional.of(Base64Text.encode(Bytes.utf8("read-write lock")));
+
     private record Client(Bytes key, long lease, long revision, Optional<String> value) {}
 
     /** Returns the first locks, by name. */
@@ -108,7 +111,8 @@ public record LockList(KvorumMember member) {
     /** Returns the oldest key outside of a queue for which its clients wait, if they are younger. */
     private Optional<Client> rival(KeyIndex store, Bytes name, List<Client> queue, Map<Bytes, List<Bytes>> locks) {
         var opposite = renamed(name, READERS, WRITERS).or(() -> renamed(name, WRITERS, READERS));
-        var rivals = new ArrayList<Bytes>(opposite.map(locks::get).orElse(List.of()));
+        var rivals = new ArrayList<Bytes>(
+                opposite.filter(_ -> isShared(queue)).map(locks::get).orElse(List.of()));
         var below = KeyRange.prefix(name.concat(Bytes.utf8("/")));
         long first = queue.getFirst().revision();
         if (queue.size() < store.usage(below).keys()) {
@@ -119,6 +123,10 @@ public record LockList(KvorumMember member) {
             }
         }
         return queue(store, rivals).stream().findFirst();
+    }
+
+    private static boolean isShared(List<Client> queue) {
+        return queue.getFirst().value().equals(SHARED);
     }
 
     private static Optional<Bytes> renamed(Bytes name, Bytes end, Bytes otherEnd) {
@@ -157,7 +165,7 @@ public record LockList(KvorumMember member) {
                         .put("value", client.value()))
                 .toList();
         long holders = queue.stream()
-                .limit(endsWith(name, READERS) ? queue.size() : 1)
+                .limit(endsWith(name, READERS) && isShared(queue) ? queue.size() : 1)
                 .filter(client ->
                         rival.isEmpty() || client.revision() <= rival.get().revision())
                 .count();

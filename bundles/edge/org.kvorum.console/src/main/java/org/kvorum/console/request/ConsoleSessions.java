@@ -44,12 +44,13 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
     public Json describe(Caller caller) {
         var auth = member.users().auth();
         var roles = auth.rolesOf(caller.username());
-        boolean known = auth.checkUser(caller) == null && isCurrent(caller) && roles.isPresent();
+        boolean known = auth.checkUser(caller) == null && auth.checkLogin(caller) == null && roles.isPresent();
         boolean valid = known || !auth.isEnabled();
         boolean root = valid && auth.checkRoot(caller) == null;
         var session = new Json()
                 .put("authentication", auth.isEnabled())
                 .put("valid", valid)
+                .put("outdated", known && !isCurrent(caller))
                 .put("user", known ? caller.username() : "")
                 .put("root", root)
                 .put("byCertificate", known && caller.token().isEmpty())
@@ -62,7 +63,10 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
         return session;
     }
 
-    /** A signed token is for one auth revision. With a later one, the user can read and write no keys. */
+    /**
+     * A signed token is for one auth revision. With a later one, the user can read and write no keys, but root can
+     * still manage users.
+     */
     private boolean isCurrent(Caller caller) {
         var auth = member.users().auth();
         long revision = auth.revision();

@@ -125,7 +125,13 @@ const post = (method, body, signal, headers = {}) =>
     signal,
   });
 
-/** Calls a method of etcd, such as 'kv/range'. */
+/**
+ * Calls a method of etcd, such as 'kv/range'.
+ * @param {string} method
+ * @param {object} [body]
+ * @param {AbortSignal} [given]
+ * @param {number} [timeout]
+ */
 export async function member(method, body = {}, given = undefined, timeout = TIMEOUT_MILLIS) {
   const signal = within(timeout, given);
   return connected((await post(method, body, signal)).json(), signal);

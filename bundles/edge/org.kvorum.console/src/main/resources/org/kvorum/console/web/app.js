@@ -53,7 +53,7 @@ class Console extends Part {
       this.route = parse(location.hash);
       this.menu = false;
     });
-    window.addEventListener('login-needed', () => this.run(() => this.identify()));
+    window.addEventListener('login-needed', () => this.run(() => this.identify(true)));
     window.addEventListener('keydown', event => this.shortcut(event));
     window.addEventListener('beforeunload', event => (state.drafts.size || state.jobs.size) && event.preventDefault());
     this.repeat(() => this.probe(), SESSION_MILLIS);
@@ -72,18 +72,25 @@ class Console extends Part {
     }
   }
 
-  async identify() {
+  /** An outdated JWT is kept until a request is `refused`, or each change of a user would need a login. */
+  async identify(refused = false) {
     const {token} = login;
     let session = await data('session', {}, undefined, TIMEOUT_MILLIS);
+    const outdated = refused && session.outdated;
     if (token !== login.token) {
       // The answer is for the user before a login.
       return;
     }
-    if (!session.valid && login.token) {
+    if (outdated) {
+      // It can still manage users. If this fails, it expires by itself.
+      action('logout', {}, AbortSignal.timeout(TIMEOUT_MILLIS)).catch(() => {});
+    }
+    if ((!session.valid || outdated) && login.token) {
       // Without the old token, a certificate may name a user.
       login.token = '';
       session = await data('session');
     }
+    delete session.outdated;
     if (JSON.stringify(session) !== JSON.stringify(state.session)) {
       publish('session', session);
       // If a login has expired, a certificate must not take over and discard its edits unasked.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The one way to follow changes: from a position, which outlasts each connection.
-import {decode, nameOf, prefixRange, read, refusal, stream} from './api.js';
+import {decode, member, nameOf, prefixRange, read, refusal, stream} from './api.js';
 import {state} from './state.js';
 import {preview} from './value.js';
 
@@ -21,11 +21,13 @@ export class Cursor {
   /** @type {string[]} Why changes are missing. */
   gaps = [];
   #compacted = 1;
+  /** The highest revision that a member has reported. */
+  #seen = 0;
   /** @type {string | undefined} */
   #cluster;
 
   /**
-   * @param {object} request The fields of the watch.
+   * @param {{key: string}} request The fields of the watch.
    * @param {number} [next] The first revision; without one, the next change.
    */
   constructor(request, next) {
@@ -68,12 +70,14 @@ export class Cursor {
       if (answer.canceled) {
         throw refusal(answer.cancel_reason ?? '', 400);
       }
-      if ((this.#cluster ??= answer.header.cluster_id) !== answer.header.cluster_id) {
+      if (answer.created && (await this.#isAnotherHistory(answer.header, signal))) {
         this.gaps.push('The cluster was restored or replaced. The watch continues with its current data.');
         this.#cluster = this.next = undefined;
         this.#compacted = 1;
+        this.#seen = 0;
         return;
       }
+      this.#seen = Math.max(this.#seen, Number(answer.header.revision));
       created = true;
       const next = this.next ?? 0;
       /** @type {KeyEvent[]} */
@@ -85,6 +89,20 @@ export class Cursor {
       yield events.filter(({kv}) => Number(kv.mod_revision) >= next);
     }
     throw refusal('The member has ended the watch.', 0);
+  }
+
+  /**
+   * A cluster that is set up again with the same flags has the same ID, but a lower revision. So has a member that
+   * lags, until a linearizable read returns.
+   * @param {{cluster_id: string, revision: string}} header
+   * @param {AbortSignal} signal
+   */
+  async #isAnotherHistory({cluster_id: cluster, revision}, signal) {
+    const current = async () => (await member('kv/range', {key: this.request.key, count_only: true}, signal)).header;
+    return (
+      (this.#cluster ??= cluster) !== cluster ||
+      (Number(revision) < this.#seen && Number((await current()).revision) < this.#seen)
+    );
   }
 
   /** @param {number} compacted */

@@ -19,6 +19,7 @@ const TLS = /^(peer-)?(auto-tls|cert-file|client-cert-auth|key-file|trusted-ca-f
  * @property {string} id
  * @property {string} name Empty until it has started.
  * @property {string} peerUrls With spaces between them.
+ * @property {string} [clientUrls]
  * @property {boolean} learner
  * @property {boolean} reachable
  * @property {number} [behind]
@@ -38,11 +39,19 @@ const listening = urls => [
 ];
 
 /**
- * Returns the usual client URL for a peer URL: that with the port before.
+ * Returns the usual client URL for a peer URL: that with the port before, or the next one that no member has.
  * @param {string} peerUrl
+ * @param {Member[]} members
  */
-const clientUrlFor = peerUrl =>
-  peerUrl.replace(/^https?:/, location.protocol).replace(/\d+$/, port => String(Number(port) - 1));
+function clientUrlFor(peerUrl, members) {
+  const used = members.flatMap(one => `${one.peerUrls} ${one.clientUrls}`.split(' '));
+  const [, host, peerPort] = /^\w+:(.*:)(\d+)$/.exec(peerUrl) ?? [];
+  let port = Number(peerPort) - 1;
+  while (used.some(url => url.endsWith(host + port))) {
+    port++;
+  }
+  return host ? location.protocol + host + port : peerUrl;
+}
 
 /**
  * Returns the command that starts a new member.
@@ -105,20 +114,22 @@ class Joining extends Part {
   /** @param {Setting[]} settings */
   commandView(settings) {
     const {member, query} = this;
-    const usual = {name: `m-${member.id.slice(0, 4)}`, client: clientUrlFor(member.peerUrls.split(' ')[0])};
-    const chosen = {name: query.name?.trim() || usual.name, client: query.client?.trim() || usual.client};
     const {members = []} = /** @type {{members?: Member[]}} */ (state.cluster ?? {});
+    const usual = {name: `m-${member.id.slice(0, 4)}`, client: clientUrlFor(member.peerUrls.split(' ')[0], members)};
+    const chosen = {name: query.name?.trim() || usual.name, client: query.client?.trim() || usual.client};
     /** @param {{target: HTMLInputElement}} event */
     const typed = ({target}) => refine('members', {...query, [target.name]: target.value});
     const files = settings.some(({name, value, changed}) =>
       changed && (TLS.test(name) || (name === 'auth-token' && value.includes('key='))));
+    const text = command(member, chosen, members, settings);
     return html`<div class="body">
       <div class="row fields" @input=${typed}>
         <label>Name <input name="name" placeholder=${usual.name} .value=${query.name ?? ''}></label>
         <label class="grow">Client URLs
           <input name="client" placeholder=${usual.client} .value=${query.client ?? ''}></label>
       </div>
-      <pre class="command">${command(member, chosen, members, settings)}</pre>
+      <pre class="command">${text}</pre>
+      ${text.includes('***') ? notice('warn', 'The console does not show secrets. Replace *** with the value.') : ''}
       ${files ? notice('warn', 'The paths are those of this member. The new one needs its own files there.') : ''}
       ${notice('info', 'Run this on its host, in a directory without old data. Waiting for it to start…')}
     </div>`;

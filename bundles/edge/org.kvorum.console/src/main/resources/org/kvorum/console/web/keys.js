@@ -56,7 +56,7 @@ export default class Keys extends Part {
   /** Offers what is selected, and then all that the page shows. */
   async export() {
     const {root, query: {search}} = this;
-    const prefixes = [...new Set([this.querySelector('kvorum-tree').folder ?? root, root])];
+    const prefixes = [...new Set([this.querySelector('kvorum-tree').directory ?? root, root])];
     let scopes;
     await this.run(async () => {
       const usage = prefix => data('keys', {prefix: encodeForUrl(read(prefix))}, this.signal);

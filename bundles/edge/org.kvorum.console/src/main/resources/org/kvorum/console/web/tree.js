@@ -39,7 +39,7 @@ class Tree extends Part {
   }
 
   /** The directory under the cursor, as people type it; undefined if the cursor is not in one. */
-  get folder() {
+  get directory() {
     const line = this.lines().find(one => idOf(one) === this.cursor);
     return line && nameOf(line.prefix ?? line.parent);
   }

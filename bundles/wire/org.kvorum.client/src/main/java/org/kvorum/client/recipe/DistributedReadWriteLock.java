@@ -8,6 +8,7 @@ import org.kvorum.api.client.Client;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Locks;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.QueueLocks;
 import org.kvorum.client.spi.QueueRule;
 
@@ -20,6 +21,9 @@ import org.kvorum.client.spi.QueueRule;
  * writer is higher than those of all earlier holders, and lower than those of all later ones.
  */
 public final class DistributedReadWriteLock {
+    /** Tells the console that the keys are not those of exclusive locks whose names end with "/read" and "/write". */
+    private static final Bytes MARK = Bytes.utf8("read-write lock");
+
     private final Locks readers;
     private final Locks writers;
     private final LockRequest request;
@@ -32,7 +36,7 @@ public final class DistributedReadWriteLock {
     public DistributedReadWriteLock(Client client, String name, Duration ttl) {
         this.readers = QueueLocks.of(client, QueueRule.READ);
         this.writers = QueueLocks.of(client, QueueRule.WRITE);
-        this.request = LockRequest.of(name).ttl(ttl);
+        this.request = LockRequest.of(name).ttl(ttl).value(MARK);
     }
 
     /** Waits for the earlier writers. */

@@ -156,10 +156,11 @@ final class ConsoleActionsTest {
     void aClientThatWaitsIsNoHolder() {
         var nightly = other.enqueue("/jobs/nightly", other.grant(), "x".repeat(250));
         other.enqueue("/jobs", other.grant(), "");
-        var reader = other.enqueue("/shared/read", other.grant(), "");
+        var reader = other.enqueue("/shared/read", other.grant(), "read-write lock");
         long second = other.grant();
-        other.enqueue("/shared/read", second, "");
-        other.enqueue("/shared/write", other.grant(), "");
+        other.enqueue("/shared/read", second, "read-write lock");
+        other.enqueue("/shared/write", other.grant(), "read-write lock");
+        List.of("/plain/read", "/plain/read", "/plain/write").forEach(name -> other.enqueue(name, other.grant(), ""));
         open("locks");
 
         assertThat(browser.find("tr:has([href$='=/jobs/'])", "Waits for " + nightly)
@@ -168,6 +169,8 @@ final class ConsoleActionsTest {
                 .doesNotContain("Release");
         browser.find("tr:has([href$='=/shared/write/'])", "Waits for " + reader);
         browser.find("tr:has([href$='=/shared/read/']) td:nth-child(2)", Long.toHexString(second));
+        browser.find("tr:has([href$='=/plain/read/'])", "1 waiting");
+        browser.find("tr:has([href$='=/plain/write/'])", "Release");
         assertThat(browser.run("return (one => one.scrollWidth <= one.clientWidth)(document.querySelector('.scroll'))"))
                 .as("a long value fits")
                 .isEqualTo(true);
@@ -513,11 +516,14 @@ final class ConsoleActionsTest {
             console.logIn("root", "root");
             browser.click("button", "Download a snapshot");
             other.as("root").call("auth/role/add", "{name:unrelated}");
+            console.go("users");
+            browser.find("kvorum-users", "unrelated");
+            console.go("keys?key=/any");
 
             browser.find(".login", "Log in");
             browser.find(".toasts", "The download of a snapshot did not finish. The login has ended.");
             console.logIn("root", "root");
-            browser.find("kvorum-undo", "Undo a prefix");
+            browser.find(".account", "root");
         } finally {
             slow.countDown();
             other.as("root").call("auth/disable", "{}");

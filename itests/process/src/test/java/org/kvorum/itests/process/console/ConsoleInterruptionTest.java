@@ -136,7 +136,7 @@ final class ConsoleInterruptionTest {
         anotherWriter();
         aRestart();
         aHungMember();
-        anExpiredToken();
+        anInvalidatedToken();
         aRevokedPermission();
         aCompaction();
 
@@ -182,7 +182,7 @@ final class ConsoleInterruptionTest {
         awaitCurrent();
     }
 
-    private void anExpiredToken() {
+    private void anInvalidatedToken() {
         browser.click("button", "Add member");
         root.call("auth/user/changepw", "{name:ops,password:ops}");
         change();
@@ -257,6 +257,43 @@ final class ConsoleInterruptionTest {
                     .filter(text -> text.toString().contains("/slow/" + round));
         });
         browser.await("!/may be out of date|Failed to load/.test(document.body.textContent)");
+    }
+
+    @Test
+    void aWatchContinuesInAClusterThatBeginsAgainAndAfterATokenExpires(@TempDir Path directory) throws Exception {
+        var url = "http://127.0.0.1:" + FreePorts.of(1)[0];
+        var secret = Files.writeString(directory.resolve("secret"), "s".repeat(32));
+        var flags = new ArrayList<>(MemberProcess.singleMemberFlags(directory, url));
+        flags.addAll(List.of("--bcrypt-cost=4", "--auth-token=jwt,sign-method=HS256,ttl=15s,priv-key=" + secret));
+        var other = OtherClient.of(url);
+        try (var own = new MemberProcess(Files.createDirectory(directory.resolve("own")), flags)) {
+            own.start();
+            await(
+                    "the console",
+                    () -> Optional.of(other.http().read("session")).filter(got -> got.statusCode() == 200));
+            browser.open(url + "/console/#/watch?prefix=/again/");
+            awaitText("kvorum-watch .badge", "Live");
+            List.of("a", "b", "c", "last").forEach(value -> other.put("/again/key", value));
+            awaitText("kvorum-watch tbody tr", "last");
+
+            own.terminate();
+            flags.add("--data-dir=" + directory.resolve("empty"));
+            own.setFlags(flags);
+            own.start();
+            awaitText("kvorum-watch .notice", "restored or replaced");
+            awaitText("kvorum-watch .badge", "Live");
+            other.put("/again/key", "anew");
+            awaitText("kvorum-watch tbody tr", "anew");
+
+            other.addUser("root", "root");
+            other.call("auth/enable", "{}");
+            console.logIn("root", "root");
+            awaitText("kvorum-watch .badge", "Live");
+            browser.await("document.querySelector('.login')");
+            other.as("root").put("/again/key", "meanwhile");
+            console.logIn("root", "root");
+            awaitText("kvorum-watch tbody tr", "meanwhile");
+        }
     }
 
     @Test
