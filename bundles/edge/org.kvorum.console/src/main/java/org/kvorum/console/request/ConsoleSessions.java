@@ -47,7 +47,7 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
         boolean known = auth.checkUser(caller) == null && auth.checkLogin(caller) == null && roles.isPresent();
         boolean valid = known || !auth.isEnabled();
         boolean root = valid && auth.checkRoot(caller) == null;
-        var session = new Json()
+        return new Json()
                 .put("authentication", auth.isEnabled())
                 .put("valid", valid)
                 .put("outdated", known && !isCurrent(caller))
@@ -56,11 +56,8 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
                 .put("byCertificate", known && caller.token().isEmpty())
                 .put("certificate", Objects.requireNonNull(caller.call()).certificateName())
                 .put("pages", services.pages())
-                .put("member", self());
-        if (known && !root) {
-            session.put("permissions", permissions(roles.get()));
-        }
-        return session;
+                .put("member", self())
+                .put("permissions", known && !root ? permissions(roles.get()) : List.of());
     }
 
     /**

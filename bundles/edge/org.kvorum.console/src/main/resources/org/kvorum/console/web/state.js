@@ -67,7 +67,7 @@ export const memberName = id => state.cluster?.members.find(one => one.id === id
 /** Whether the permissions of one kind together cover a range. An end of one zero means no end. */
 function covers(kind, from, end) {
   const open = bytes => bytes.length === 1 && bytes[0] === 0;
-  const ranges = (state.session.permissions ?? [])
+  const ranges = state.session.permissions
     .filter(permission => permission[kind])
     .map(({key, end}) => [decode(key), end ? decode(end) : successor(decode(key))])
     .sort(([left], [right]) => compare(left, right));
@@ -97,7 +97,7 @@ export const may = {
     return this.administer && this.change;
   },
   get writeSomething() {
-    return this.change && (this.administer || state.session.permissions?.some(({read, write}) => read && write));
+    return this.change && (this.administer || state.session.permissions.some(({read, write}) => read && write));
   },
   read: key => may.administer || covers('read', key, successor(key)),
   write: key => may.change && (may.administer || covers('write', key, successor(key))),
