@@ -3,6 +3,7 @@ package org.kvorum.local;
 
 import java.util.function.Supplier;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
@@ -63,13 +64,15 @@ public final class HubSource implements WatchSource {
         };
     }
 
-    /** A hub ends its streams only when it is replaced. */
+    /** A hub ends its streams when it is replaced. After the end of a login, only the client can log in again. */
     @Override
     public boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen) {
-        if (reason.code() == StatusCode.UNAVAILABLE) {
+        boolean replaced =
+                reason.code() == StatusCode.UNAVAILABLE && !reason.text().equals(ErrorCode.LOGIN_ENDED.text());
+        if (replaced) {
             hub.whenOpen(reopen);
         }
-        return reason.code() == StatusCode.UNAVAILABLE;
+        return replaced;
     }
 
     private record Sink(KvorumMember member, ResponseStream responses, long messageBytesMax) implements WatchSink {
@@ -104,6 +107,11 @@ public final class HubSource implements WatchSource {
         @Override
         public void ended() {
             responses.complete();
+        }
+
+        @Override
+        public void failed(RpcException reason) {
+            responses.fail(reason);
         }
     }
 

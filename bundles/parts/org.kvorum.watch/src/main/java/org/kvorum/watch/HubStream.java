@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.watch.WatchCreate;
@@ -257,10 +257,20 @@ final class HubStream implements WatchStream {
         }
     }
 
-    /** Clients log in again and resume after this status. Go's would drop a canceled watcher without an error. */
+    /**
+     * Clients log in again and resume after this status. Go's would drop a canceled watcher without an error. The
+     * progress keeps a quiet watcher from resuming at a revision that is compacted.
+     */
     private void endWithLogin() {
+        long revision = hub.processedRevision();
+        for (var watcher : watchers.values()) {
+            if (hasSeen(watcher, revision)) {
+                send(progressMessage(watcher.id, revision));
+            }
+        }
+        flush();
         close();
-        sink.failed(new RpcException(StatusCode.UNAVAILABLE, "etcdserver: the login has ended"));
+        sink.failed(RpcException.of(ErrorCode.LOGIN_ENDED));
     }
 
     /** Ends a watcher whose next revision was compacted. Its id stays in use until the client cancels it. */

@@ -96,6 +96,8 @@ public enum ErrorCode {
     /** etcd has no such error. */
     STALE_APPROVAL(
             StatusCode.FAILED_PRECONDITION, "etcdserver: the member or the cluster has changed; nothing was approved"),
+    /** etcd has no such error. It ends a watch stream after a logout or a new password. */
+    LOGIN_ENDED(StatusCode.UNAVAILABLE, "etcdserver: the login has ended"),
     /** Only in clients: no member could be reached, so the request was not sent. */
     UNREACHABLE(StatusCode.UNAVAILABLE, "no endpoint is reachable"),
     /** Only in clients: the connection broke after the request was sent. */

@@ -296,13 +296,15 @@ final class AuthTest {
 
         assertThat(member.users().logOut(leaving.token())).isTrue();
         assertThat(member.users().auth().identify(leaving.token(), "")).isEqualTo(Caller.rejected());
-        await(() -> news.size() == 5);
+        await(() -> news.size() == 6);
         change(member, new AuthCommand.UserChangePassword("alice", ""));
         put(member, "a1", "later");
-        await(() -> news.size() == 8);
+        await(() -> news.size() == 10);
 
-        assertThat(news.subList(4, 8))
-                .containsExactlyInAnyOrder("0 UNAVAILABLE", "1 UNAVAILABLE", "2 events: 1", "3 events: 1");
+        // The messages without events tell the clients where to resume.
+        assertThat(news.subList(4, 10))
+                .containsExactlyInAnyOrder(
+                        "0 events: 0", "0 UNAVAILABLE", "1 events: 0", "1 UNAVAILABLE", "2 events: 1", "3 events: 1");
         streams.forEach(WatchStream::close);
     }
 

@@ -104,6 +104,8 @@ final class ClusterWatches {
             boolean over = !((SharedStream.Share) ended).lost
                     // The same message would come again.
                     || reason.text().contains("message larger than max")
+                    // Only the client can replace its token.
+                    || (reason.text().equals(ErrorCode.LOGIN_ENDED.text()) && !identity.equals(ClientMetadata.PROXY))
                     || switch (reason.code()) {
                         case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT -> true;
                         default ->

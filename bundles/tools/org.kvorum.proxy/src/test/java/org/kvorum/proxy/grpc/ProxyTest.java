@@ -11,7 +11,12 @@ import static org.kvorum.proxy.grpc.ProxyFixture.port;
 import static org.kvorum.proxy.grpc.ProxyFixture.put;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +29,9 @@ import org.kvorum.itests.support.RawStreams;
 import org.kvorum.proto.etcdserverpb.AuthEnableRequest;
 import org.kvorum.proto.etcdserverpb.AuthGrpc;
 import org.kvorum.proto.etcdserverpb.AuthUserAddRequest;
+import org.kvorum.proto.etcdserverpb.AuthUserChangePasswordRequest;
 import org.kvorum.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
 import org.kvorum.proto.etcdserverpb.ClusterGrpc;
 import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
@@ -37,6 +44,9 @@ import org.kvorum.proto.etcdserverpb.MemberListRequest;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.SnapshotRequest;
+import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
+import org.kvorum.proto.etcdserverpb.WatchGrpc;
+import org.kvorum.proto.etcdserverpb.WatchRequest;
 import org.kvorum.proto.v3lockpb.LockGrpc;
 import org.kvorum.proto.v3lockpb.LockRequest;
 import org.kvorum.proto.v3lockpb.UnlockRequest;
@@ -132,6 +142,51 @@ final class ProxyTest {
                     .build());
             auth.authEnable(AuthEnableRequest.getDefaultInstance());
             assertThatThrownBy(() -> get(client, "secret", true)).isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    /** Go's client logs in again after this status, but drops a watcher that is canceled. */
+    @Test
+    void aWatchStreamEndsWithItsLogin() throws Exception {
+        try (var cluster = new ProxyFixture(directory, 1)) {
+            var client = cluster.client(cluster.proxy());
+            var auth = AuthGrpc.newBlockingStub(client);
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName("root")
+                    .setPassword("r")
+                    .build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser("root")
+                    .setRole("root")
+                    .build());
+            auth.authEnable(AuthEnableRequest.getDefaultInstance());
+            var headers = new Metadata();
+            headers.put(
+                    Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                    auth.authenticate(AuthenticateRequest.newBuilder()
+                                    .setName("root")
+                                    .setPassword("r")
+                                    .build())
+                            .getToken());
+            var root = ClientInterceptors.intercept(client, MetadataUtils.newAttachHeadersInterceptor(headers));
+            var stream = ClientCalls.blockingBidiStreamingCall(root, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            stream.write(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("a")))
+                    .build());
+            assertThat(stream.read().getCreated()).isTrue();
+
+            AuthGrpc.newBlockingStub(root)
+                    .userChangePassword(AuthUserChangePasswordRequest.newBuilder()
+                            .setName("root")
+                            .setPassword("r")
+                            .build());
+
+            assertThatThrownBy(() -> {
+                        while (stream.read() != null) {
+                            // progress
+                        }
+                    })
+                    .hasMessage("UNAVAILABLE: etcdserver: the login has ended");
         }
     }
 

@@ -3,9 +3,12 @@ package org.kvorum.itests.process.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.itests.process.cluster.KvorumCluster.await;
 import static org.kvorum.itests.process.console.OtherClient.base64;
 
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -337,6 +340,28 @@ final class ConsoleInterruptionTest {
         console.findValue("value");
         assertThat(browser.text("body")).doesNotContain("Save\n", "not saved", "may stay valid");
         browser.find("button", "Edit");
+    }
+
+    @Test
+    void aLogoutEndsTheWaitForALock() {
+        root.enqueue("/logout", root.grant(), "");
+        long waiting = root.grant();
+        var waiter = "/logout/" + Long.toHexString(waiting);
+        var ops = root.as("ops").http();
+        try (var client = Client.builder()
+                .endpoints(ops.url())
+                .header("token", ops.token())
+                .build()) {
+            var lock = client.getLockClient().lock(ByteSequence.from("/logout", UTF_8), waiting);
+            await("the waiter", () -> root.value(waiter).stream().findAny());
+
+            assertThat(ops.post("/console/action/logout", "", "Kvorum-Console", "1")
+                            .statusCode())
+                    .isEqualTo(200);
+
+            assertThatThrownBy(lock::join).hasMessageContaining("the login has ended");
+            assertThat(root.value(waiter)).isEmpty();
+        }
     }
 
     @Test
