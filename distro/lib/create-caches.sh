@@ -47,7 +47,7 @@ for name in kvorum.aot kvorumctl.aot kvorumctl-tls.aot; do
     if ! allows_cache; then
         log warn 'a JVM cache is not created, because it cannot be used with these JVM options' "$(field path "$caches/$name")"
     elif [ ! -r "$caches/$name" ] || ! run "$program" "$caches/$name" -XX:AOTMode=on -jar "$jar" --help; then
-        log info 'creating a JVM cache, which takes up to a minute' "$(field path "$caches/$name")"
+        log info 'creating a JVM cache, which takes about a minute' "$(field path "$caches/$name")"
         rm -f "$caches/$name"
         if ! { create && chmod 644 "$new" && sync "$new" && mv -f "$new" "$caches"; } 2>/dev/null; then
             log warn 'the training run failed, so startup is slower' "$(field log "$caches/$name.log")"

@@ -2,7 +2,7 @@
 
 test('a file gives its pairs, also with empty lines and values', ({pairsOf}) => {
   const pairs = [{key: 'YQ==', value: 'eA=='}, {key: 'Yg==', value: ''}];
-  equal(pairsOf(`${pairs.map(pair => JSON.stringify(pair)).join('\r\n\n')}\n`), pairs);
+  equal(pairsOf(`${pairs.map(pair => JSON.stringify(pair)).join('\r\n\n\ufeff')}\n`), pairs);
 });
 
 test('a line that is no new pair refuses the file', ({pairsOf}) => {

@@ -37,6 +37,7 @@ import org.kvorum.console.request.ConsoleSessions;
 import org.kvorum.console.request.Forwarding;
 import org.kvorum.console.request.Logouts;
 import org.kvorum.console.request.Query;
+import org.kvorum.console.request.RepeatedRequests;
 import org.kvorum.console.request.RequestGuard;
 import org.kvorum.console.request.UserList;
 import org.kvorum.spi.web.WebPages;
@@ -64,6 +65,7 @@ final class Console implements WebPages, AutoCloseable {
     private final ConsoleSessions sessions;
     private final UndoAction undo;
     private final ConsoleRouter router;
+    private final RepeatedRequests repeated = new RepeatedRequests();
     /** The registration of the handler for queries of other members. */
     private final List<Cancellable> topics;
 
@@ -146,8 +148,9 @@ final class Console implements WebPages, AutoCloseable {
     }
 
     private @Nullable WebResponse refusal(WebRequest request) {
-        return RequestGuard.refusal(
+        var refusal = RequestGuard.refusal(
                 request, services.settings(), member.cluster().members());
+        return refusal == null ? repeated.refusal(request) : refusal;
     }
 
     private Json platform() {

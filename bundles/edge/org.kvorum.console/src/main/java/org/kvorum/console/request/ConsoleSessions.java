@@ -55,6 +55,7 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
                 .put("root", root)
                 .put("byCertificate", known && caller.token().isEmpty())
                 .put("certificate", Objects.requireNonNull(caller.call()).certificateName())
+                .put("requestBytes", services.settings().get(Setting.MAX_REQUEST_BYTES))
                 .put("pages", services.pages())
                 .put("member", self())
                 .put("permissions", known && !root ? permissions(roles.get()) : List.of());

@@ -83,6 +83,10 @@ export function refusal(reason, status) {
 async function call(path, options) {
   // Other sites cannot add a header without the consent of the member.
   const headers = {'Kvorum-Console': '1', ...(login.token && {Authorization: login.token}), ...options.headers};
+  if (options.method === 'POST') {
+    // Lets the member notice if the browser sends the request again.
+    headers['Kvorum-Request'] = crypto.getRandomValues(new Uint32Array(3)).join('-');
+  }
   const response = await connected(fetch(`/console/${path}`, {...options, headers}), options.signal);
   if (response.ok) {
     return response;

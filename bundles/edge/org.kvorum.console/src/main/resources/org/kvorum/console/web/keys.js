@@ -96,6 +96,11 @@ export default class Keys extends Part {
       if (forbidden) {
         throw new Error(`You need read and write permission for ${nameOf(forbidden.key)}. Nothing was written.`);
       }
+      // A transaction has the key twice.
+      const large = pairs.find(({key, value}) => ((2 * key.length + value.length) * 3) / 4 > state.session.requestBytes);
+      if (large) {
+        throw new Error(`The value of ${nameOf(large.key)} exceeds --max-request-bytes. Nothing was written.`);
+      }
       await this.confirmImport(file.name, pairs);
       this.refresh();
     });

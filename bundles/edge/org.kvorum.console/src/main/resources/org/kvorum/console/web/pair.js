@@ -11,6 +11,8 @@ import {comparison, pairBefore, timesOf} from './versions.js';
 const HISTORY = 'History';
 const RENEWAL = 1000;
 const WRITE_TIMEOUT_MILLIS = 15_000;
+/** A write sends and receives the value, and waits for that as long as a link of 10 kB/s would need. */
+const MILLIS_PER_CHARACTER = 0.2;
 /** So many later versions are read to find out whether a write without a response took effect. */
 const VERSIONS_MAX = 100;
 
@@ -117,7 +119,9 @@ class Pair extends Part {
     const read = {request_range: {key}};
     const compare = [{key, target: 'MOD', result: 'EQUAL', mod_revision: based?.mod_revision ?? 0}];
     const request = {compare, success: [operation, read], failure: [read]};
-    const {succeeded, responses} = await member('kv/txn', request, undefined, WRITE_TIMEOUT_MILLIS);
+    const characters = Math.max(operation.request_put?.value.length ?? 0, based?.value?.length ?? 0);
+    const timeout = WRITE_TIMEOUT_MILLIS + Math.round(characters * MILLIS_PER_CHARACTER);
+    const {succeeded, responses} = await member('kv/txn', request, undefined, timeout);
     return {succeeded, current: responses.at(-1).response_range.kvs?.[0]};
   }
 

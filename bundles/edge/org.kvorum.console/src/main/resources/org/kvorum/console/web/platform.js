@@ -32,7 +32,7 @@ export default class Platform extends MemberPage {
         while it serves clients. It needs free space for both copies. If the switch fails, it keeps its engine.</p>
       <p>etcd can read only <code>bbolt</code> data. <code>memory</code> keeps all data in the heap.</p>
       <label>Engine <select name="name" required>
-        <option value="">Choose…</option>${others.map(name => html`<option>${name}</option>`)}
+        <option value="">Choose…</option>${others.map(name => html`<option value=${name}>${name}</option>`)}
       </select></label>`;
     // The dialog does not wait for the switch, so that the page can show its progress.
     ask({title: 'Switch the storage engine', content, action: 'Switch', look}, ({name}) => {

@@ -56,12 +56,15 @@ export function pairsOf(text) {
     if (!line.trim()) {
       continue;
     }
-    const pair = pairOf(line);
+    const pair = pairOf(line.trim());
     if (!pair || pairs.has(pair.key)) {
       const problem = pair ? `repeats the key ${nameOf(pair.key)}` : 'is not a "key" and a "value" in base64';
       throw new Error(`Line ${index + 1} ${problem}. Nothing was written.`);
     }
     pairs.set(pair.key, pair);
+  }
+  if (!pairs.size) {
+    throw new Error('The file has no keys.');
   }
   return [...pairs.values()];
 }

@@ -279,6 +279,19 @@ final class ConsoleActionsTest {
         browser.find("dialog", "0 to create, 2 to overwrite");
         console.confirm();
         console.findValue("after");
+
+        browser.upload(
+                "[type=file]",
+                Files.write(file, List.of(line("/import/a", ""), line("/import/large", "x".repeat(2 << 20)))));
+        browser.find("[role=alert]", "/import/large exceeds --max-request-bytes. Nothing was written.");
+
+        browser.upload("[type=file]", Files.write(file, List.of(line("/import/lost", "once"))));
+        browser.find("dialog", "1 to create");
+        lose("response_put", () -> {});
+        browser.click("dialog button.main", "");
+        // The browser sends a request again only if its connection was used before.
+        browser.await("/response was lost|is unreachable/.test(document.querySelector('dialog').textContent)");
+        assertThat(other.value("/import/lost")).containsExactly("once");
     }
 
     @Test
