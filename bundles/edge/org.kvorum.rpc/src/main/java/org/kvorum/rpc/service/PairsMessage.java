@@ -46,8 +46,7 @@ final class PairsMessage implements LargeMessage {
 
             Bytes head(int index) {
                 return new WireWriter(TAG_AND_LENGTH)
-                        .rawVarint((long) field << 3 | 2)
-                        .rawVarint(pairs.length(index))
+                        .beginMessage(field, pairs.length(index))
                         .toBytes();
             }
 
