@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   connection, in order        in the queue for              and slow ones hold less than
  *
  *   [ ][ ][ ] --within its --+-- short messages ------------- all of it
- *                 share      +-- long responses ------------- 13/16
+ *                 share      +-- the same for new clients --- 15/16
+ *                            +-- long responses ------------- 13/16
  *                            +-- long events; slow clients -- 5/8
  * </pre>
  *
@@ -53,12 +55,13 @@ public final class OutputPool {
 
     private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
     private final Turns shortMessages;
+    private final Turns newClients;
     private final Turns longResponses;
     private final Turns others;
     private final List<Turns> queues;
 
-    /** The connections in the queues. This guards its changes. */
-    private volatile int waiting;
+    /** The connections in the queues. */
+    private final AtomicInteger waiting = new AtomicInteger();
 
     // Guarded by this.
     private long nextTicket;
@@ -89,9 +92,10 @@ public final class OutputPool {
     OutputPool(long bytesMax, long ceilingBytes) {
         this.bytesMax = bytesMax;
         this.shortMessages = new Turns(bytesMax);
+        this.newClients = new Turns(bytesMax / 16 * 15);
         this.longResponses = new Turns(bytesMax / 16 * 13);
         this.others = new Turns(bytesMax / 8 * 5);
-        this.queues = List.of(shortMessages, longResponses, others);
+        this.queues = List.of(shortMessages, newClients, longResponses, others);
         this.ceilingBytes = ceilingBytes;
     }
 
@@ -110,10 +114,6 @@ public final class OutputPool {
     /** Returns what the trusted connections hold. */
     long used() {
         return prompt.get() + slow.get();
-    }
-
-    private int countWaiting() {
-        return shortMessages.accounts.size() + longResponses.accounts.size() + others.accounts.size();
     }
 
     private boolean isOpen(Turns turns) {
@@ -161,7 +161,7 @@ public final class OutputPool {
     private synchronized void closeStalled() {
         checksStalls = false;
         for (var account : accounts) {
-            boolean othersWait = waiting > (account.turns == null ? 0 : 1);
+            boolean othersWait = waiting.get() > (account.turns == null ? 0 : 1);
             if (othersWait && account.held > 0 && account.isTrusted() && account.client.isStalled()) {
                 account.client.later(0, () -> account.client.disconnectIfStalled(account.held));
             }
@@ -200,6 +200,11 @@ public final class OutputPool {
 
         private volatile long held;
         private volatile boolean closed;
+
+        /**
+         * Whether the client has not yet taken all that it asked for, beyond small messages, so its speed is unknown.
+         */
+        private volatile boolean isNew = true;
 
         /** The part of {@link #held} that waits for the windows of single streams. */
         private volatile long blockedBytes;
@@ -250,7 +255,7 @@ public final class OutputPool {
 
         /** Returns whether a message of any length could be built now, so that nobody needs to know its length. */
         public boolean isPlentiful() {
-            return used() < bytesMax / 2 && waiting == 0 && !waits && isWithinShare();
+            return used() < bytesMax / 2 && waiting.get() == 0 && !waits && isWithinShare();
         }
 
         /** Returns whether {@link #reserve} would not wait. Enough for a message that this thread sends right away. */
@@ -266,7 +271,10 @@ public final class OutputPool {
             if (client.isSlow() || (event && bytes > SHORT_BYTES)) {
                 return others;
             }
-            return bytes > SHORT_BYTES ? longResponses : shortMessages;
+            if (bytes > SHORT_BYTES) {
+                return longResponses;
+            }
+            return isNew ? newClients : shortMessages;
         }
 
         /**
@@ -317,7 +325,7 @@ public final class OutputPool {
                     next.accounts.add(this);
                     next.empty = false;
                     turns = next;
-                    waiting = countWaiting();
+                    waiting.incrementAndGet();
                     ticket = nextTicket++;
                 }
             }
@@ -330,7 +338,7 @@ public final class OutputPool {
                 left.accounts.remove(this);
                 left.empty = left.accounts.isEmpty();
                 turns = null;
-                waiting = countWaiting();
+                waiting.decrementAndGet();
             }
         }
 
@@ -376,13 +384,17 @@ public final class OutputPool {
             }
             // Until it is empty, because the client of a long message shows only later how fast it is.
             if (counter.equals(prompt)
-                    && (client.hasBacklog() || change > SHORT_BYTES || (change > SMALL_BYTES && client.isSlow()))) {
+                    && (client.hasBacklog()
+                            || change > SHORT_BYTES
+                            || (change > SMALL_BYTES && (isNew || client.isSlow())))) {
                 moveTo(slow);
             }
             held += change;
             counter.addAndGet(change);
             if (held == 0 && counter.equals(slow)) {
                 counter = prompt;
+                // A socket takes the first messages of any client.
+                isNew &= waits;
             }
         }
 
@@ -394,7 +406,7 @@ public final class OutputPool {
         }
 
         private void wake() {
-            if (waits || waiting > 0) {
+            if (waits || waiting.get() > 0) {
                 dispatch(this);
             }
         }

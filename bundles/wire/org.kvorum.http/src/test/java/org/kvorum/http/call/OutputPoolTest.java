@@ -107,7 +107,7 @@ final class OutputPoolTest {
         while (slow.stream().filter(client -> client.waiting.isEmpty()).count() < slow.size() / 2) {
             assertThat(prompt.request(OutputPool.SMALL_BYTES).reserved).isDone();
             tick();
-            // A new client counts as prompt, until it has had one turn.
+            // Until each has had one turn, it is not known that they are slow.
             if (slow.stream().allMatch(client -> client.served > 1)) {
                 assertThat(prompt.request(64_000).reserved).isDone();
                 tick();
@@ -116,6 +116,28 @@ final class OutputPoolTest {
 
         assertThat(slow).allMatch(client -> client.served >= 10);
         assertThat(prompt.waiting).isEmpty();
+    }
+
+    /** Their sockets take the first messages, so at first they look as fast as a prompt client. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aCrowdOfNewClientsDelaysNoPromptOne(long seed) {
+        var random = new Random(seed);
+        var prompt = new Client(PROMPT);
+        prompt.request(20_000);
+        tick();
+        int bytes = 10_000 + random.nextInt(140_000);
+        var crowd = Stream.generate(() -> new Client(bytes / (2 + random.nextInt(8))))
+                .limit(3 * POOL_BYTES / bytes)
+                .toList();
+        for (int i = 0; i < 4; i++) {
+            crowd.forEach(client -> client.request(bytes));
+        }
+
+        while (crowd.stream().anyMatch(client -> !client.waiting.isEmpty())) {
+            assertThat(prompt.request(20_000).reserved).isDone();
+            tick();
+        }
     }
 
     @Test
