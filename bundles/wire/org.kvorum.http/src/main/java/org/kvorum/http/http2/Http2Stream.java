@@ -38,6 +38,9 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** The first frame of a long request has more. */
     private static final int LONG_REQUEST_BYTES = 8 * 1024;
 
+    /** After so many messages, a stream lets the other connections of its event loop have their turns. */
+    private static final int TURN_MESSAGES = 16;
+
     final int id;
     final RequestHead head;
     private final Http2Connection connection;
@@ -49,6 +52,7 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     private final MessageReader messages;
     private int requested;
+    private int requests;
     private boolean delivering;
     /** Received data that waits for {@link #request}. */
     private @Nullable FrameInput held;
@@ -153,7 +157,9 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     @Override
     public void request(int count) {
-        if (connection.isReading()) {
+        boolean inTurn =
+                connection.isReading() || (connection.context().executor().inEventLoop() && delivering);
+        if (inTurn && ++requests % TURN_MESSAGES != 0) {
             requested += count;
             deliver();
         } else {
