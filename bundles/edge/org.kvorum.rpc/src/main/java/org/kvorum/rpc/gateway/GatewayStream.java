@@ -45,9 +45,6 @@ final class GatewayStream extends GatewayCall
     /** Requests that have arrived before the stream was open; event loop only. */
     private final List<Bytes> early = new ArrayList<>(0);
 
-    /** Continues the last long message. */
-    private volatile Runnable paced = () -> {};
-
     /** Whether only a part of a line is sent. */
     private boolean inLine;
 
@@ -184,7 +181,7 @@ final class GatewayStream extends GatewayCall
 
     @Override
     public void ready() {
-        paced.run();
+        resume();
         var open = requests;
         if (open != null) {
             open.ready();
@@ -256,7 +253,6 @@ final class GatewayStream extends GatewayCall
                 exchange::isReady,
                 new Line(message),
                 PacedMessage.ofStream(this, message));
-        paced = next.wakeUp();
         next.start();
     }
 
@@ -390,7 +386,6 @@ final class GatewayStream extends GatewayCall
         gateway.interceptor.streamClosed(this);
         release();
         if (cancel()) {
-            paced.run();
             var open = requests;
             if (open != null) {
                 open.cancelled();

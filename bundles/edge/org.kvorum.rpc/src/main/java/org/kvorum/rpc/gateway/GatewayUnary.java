@@ -24,9 +24,6 @@ final class GatewayUnary extends GatewayCall implements UnaryReply {
     private final long startNanos;
     private volatile Bytes request = Bytes.EMPTY;
 
-    /** Continues a long response. */
-    private volatile Runnable paced = () -> {};
-
     /** Whether a part of a long response is sent. */
     private volatile boolean begun;
 
@@ -139,14 +136,12 @@ final class GatewayUnary extends GatewayCall implements UnaryReply {
                 exchange::isReady,
                 (remaining, bytes) -> json.convert(charged, bytes, this::sendPiece),
                 error -> end(error, (int) charged.length()));
-        paced = pieces.wakeUp();
-        onCancel(paced);
         pieces.start();
     }
 
     @Override
     public void ready() {
-        paced.run();
+        resume();
     }
 
     private void sendPiece(Bytes piece) {

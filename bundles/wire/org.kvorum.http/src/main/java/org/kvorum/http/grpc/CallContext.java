@@ -4,6 +4,7 @@ package org.kvorum.http.grpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ public abstract class CallContext implements RpcContext {
     private @Nullable List<Runnable> onCancel;
     private volatile ConnectionMemory.@Nullable Claim claim;
     private volatile boolean released;
+
+    /** What a long message waits for while its client is not ready. A call sends one at a time. */
+    private volatile @Nullable CompletableFuture<Boolean> pause;
 
     @SuppressWarnings("UnusedVariable")
     private volatile int ended;
@@ -285,7 +289,23 @@ public abstract class CallContext implements RpcContext {
             reservations.cancel();
         }
         actions.forEach(Runnable::run);
+        resume();
         return true;
+    }
+
+    /** Returns a future that the next {@link #resume} completes with {@code false}. */
+    final CompletableFuture<Boolean> pause() {
+        var next = new CompletableFuture<Boolean>();
+        pause = next;
+        return next;
+    }
+
+    /** Continues a long message, if one waits. Call it when the transport is ready again. */
+    protected final void resume() {
+        var waiting = pause;
+        if (waiting != null) {
+            waiting.complete(false);
+        }
     }
 
     /** Returns the error with which a failure ends this call. */

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
-import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
@@ -36,9 +34,6 @@ public final class PacedMessage {
     private final BooleanSupplier ready;
     private final Writer writer;
     private final Outcome outcome;
-
-    /** Completes with whether the client's time is over. */
-    private final AtomicReference<CompletableFuture<Boolean>> pause = new AtomicReference<>(new CompletableFuture<>());
 
     private long remaining;
     private boolean splitsParts;
@@ -105,19 +100,9 @@ public final class PacedMessage {
         advance();
     }
 
-    /**
-     * Returns the action to run, on any thread, when the transport is ready again or the call is canceled. It keeps no
-     * sent message alive.
-     */
-    public Runnable wakeUp() {
-        var current = pause;
-        return () -> Objects.requireNonNull(current.get()).complete(false);
-    }
-
     private void advance() {
         // Before the checks, so that no wake-up is lost.
-        var next = new CompletableFuture<Boolean>();
-        pause.set(next);
+        var next = call.pause();
         if (call.isCancelled()) {
             end(RpcException.of(new CancellationException()));
         } else if (ready.getAsBoolean()) {

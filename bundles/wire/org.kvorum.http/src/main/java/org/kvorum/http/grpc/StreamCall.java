@@ -40,9 +40,6 @@ final class StreamCall extends GrpcCall
     /** The only request, if it is large and not answered yet: the handler may keep it after the client has left. */
     private volatile @Nullable Bytes largeRequest;
 
-    /** Continues the last long message. */
-    private volatile Runnable paced = () -> {};
-
     private final Object sending = new Object();
     private boolean closed;
 
@@ -151,7 +148,7 @@ final class StreamCall extends GrpcCall
 
     @Override
     public void onReady() {
-        paced.run();
+        resume();
         var opened = requests;
         if (opened != null) {
             opened.ready();
@@ -227,7 +224,6 @@ final class StreamCall extends GrpcCall
                 call::isReady,
                 (remaining, bytes) -> writePiece(message, remaining, bytes),
                 PacedMessage.ofStream(this, message));
-        paced = next.wakeUp();
         next.start();
     }
 
@@ -284,7 +280,6 @@ final class StreamCall extends GrpcCall
             abandon(decodedBytes(large));
         }
         if (cancel()) {
-            paced.run();
             var opened = requests;
             if (opened != null) {
                 opened.cancelled();

@@ -27,9 +27,6 @@ final class UnaryCall extends GrpcCall implements UnaryReply {
     /** The client. It is identified only once, because that may mean to verify a signature. */
     private @Nullable Caller caller;
 
-    /** Continues a long response. */
-    private volatile Runnable paced = () -> {};
-
     /** Whether the request was rejected already, so that no handler may respond to it; event loop only. */
     private boolean refused;
 
@@ -132,8 +129,6 @@ final class UnaryCall extends GrpcCall implements UnaryReply {
                         fail(error);
                     }
                 });
-        paced = pieces.wakeUp();
-        onCancel(paced);
         pieces.startSplitting();
     }
 
@@ -160,7 +155,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply {
 
     @Override
     public void onReady() {
-        paced.run();
+        resume();
     }
 
     @Override
