@@ -259,7 +259,7 @@ final class Watching {
         }
 
         @Override
-        public boolean isReady() {
+        public boolean isReady(long bytes) {
             return credit > 0;
         }
 

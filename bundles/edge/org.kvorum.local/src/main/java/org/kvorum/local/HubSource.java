@@ -77,11 +77,6 @@ public final class HubSource implements WatchSource {
 
     private record Sink(KvorumMember member, ResponseStream responses, long messageBytesMax) implements WatchSink {
         @Override
-        public boolean isReady() {
-            return responses.isReady();
-        }
-
-        @Override
         public boolean isReady(long bytes) {
             return responses.isReady(bytes);
         }

@@ -412,7 +412,7 @@ final class LargeRevisionsTest {
             }
 
             @Override
-            public boolean isReady() {
+            public boolean isReady(long bytes) {
                 return !busy && unread.size() < 3;
             }
 

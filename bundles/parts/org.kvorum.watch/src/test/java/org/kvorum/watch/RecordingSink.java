@@ -18,7 +18,7 @@ final class RecordingSink implements WatchSink {
     private int taken;
 
     @Override
-    public boolean isReady() {
+    public boolean isReady(long bytes) {
         return ready;
     }
 

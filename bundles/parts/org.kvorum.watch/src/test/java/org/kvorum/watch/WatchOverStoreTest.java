@@ -128,7 +128,7 @@ final class WatchOverStoreTest {
         }
 
         @Override
-        public boolean isReady() {
+        public boolean isReady(long bytes) {
             return ready.get();
         }
 

@@ -214,13 +214,8 @@ final class WatchSimTest {
             }
 
             @Override
-            public boolean isReady() {
-                return room > 0;
-            }
-
-            @Override
             public boolean isReady(long bytes) {
-                return isReady() || bytes <= smallBytes;
+                return room > 0 || bytes <= smallBytes;
             }
 
             @Override

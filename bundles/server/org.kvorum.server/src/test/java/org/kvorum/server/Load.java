@@ -45,7 +45,7 @@ public final class Load implements AutoCloseable {
         nextRevision = new AtomicLong(member.keys().revision() + 1);
         watch = member.keys().watches().open(new WatchSink() {
             @Override
-            public boolean isReady() {
+            public boolean isReady(long bytes) {
                 return true;
             }
 

@@ -8,19 +8,11 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface WatchSink {
     /**
-     * Returns whether the sink can take more messages. After {@code false}, the hub holds events back until
-     * {@link WatchStream#ready()} is called.
+     * Returns whether the sink can take a message of this length. After {@code false}, the hub holds events back until
+     * {@link WatchStream#ready()} is called. A small message may be accepted while others must wait for memory.
+     * {@link Long#MAX_VALUE} only asks whether any length is accepted now: no such call need follow.
      */
-    boolean isReady();
-
-    /**
-     * Like {@link #isReady()}, for a message of this length. A small one may be accepted while others must wait for
-     * memory. A wrapper must pass this on. {@link Long#MAX_VALUE} only asks whether any length is accepted now: no call
-     * of {@link WatchStream#ready()} need follow.
-     */
-    default boolean isReady(long bytes) {
-        return isReady();
-    }
+    boolean isReady(long bytes);
 
     /** Receives a message. Control messages (created, canceled) may come even if the sink is not ready. */
     void send(WatchMessage message);

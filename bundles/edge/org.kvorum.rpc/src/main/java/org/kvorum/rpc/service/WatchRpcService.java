@@ -122,11 +122,6 @@ public final class WatchRpcService extends MemberRpcService {
         }
 
         @Override
-        public boolean isReady() {
-            return responses.isReady();
-        }
-
-        @Override
         public boolean isReady(long bytes) {
             return responses.isReady(bytes);
         }

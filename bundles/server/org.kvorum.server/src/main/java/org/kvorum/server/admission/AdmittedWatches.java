@@ -162,11 +162,6 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
         }
 
         @Override
-        public boolean isReady() {
-            return next.isReady();
-        }
-
-        @Override
         public boolean isReady(long bytes) {
             return next.isReady(bytes);
         }

@@ -88,11 +88,6 @@ final class RelayedStream implements WatchStream, WatchSink {
     }
 
     @Override
-    public boolean isReady() {
-        return isReady(Long.MAX_VALUE);
-    }
-
-    @Override
     public boolean isReady(long bytes) {
         try {
             return receiver.isReady(bytes);

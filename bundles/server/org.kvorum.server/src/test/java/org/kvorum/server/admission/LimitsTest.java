@@ -145,7 +145,7 @@ final class LimitsTest extends Guarded {
         var answers = new LinkedBlockingQueue<WatchMessage>();
         var sink = new WatchSink() {
             @Override
-            public boolean isReady() {
+            public boolean isReady(long bytes) {
                 return true;
             }
 
@@ -178,7 +178,7 @@ final class LimitsTest extends Guarded {
         var answers = new LinkedBlockingQueue<WatchMessage>();
         var stream = member.keys().watches().open(new WatchSink() {
             @Override
-            public boolean isReady() {
+            public boolean isReady(long bytes) {
                 return true;
             }
 

@@ -223,7 +223,7 @@ final class AuthTest {
         var messages = new CopyOnWriteArrayList<WatchMessage>();
         var stream = member.keys().watches().open(new WatchSink() {
             @Override
-            public boolean isReady() {
+            public boolean isReady(long bytes) {
                 return true;
             }
 
@@ -275,7 +275,7 @@ final class AuthTest {
             int number = streams.size();
             var stream = member.keys().watches().open(new WatchSink() {
                 @Override
-                public boolean isReady() {
+                public boolean isReady(long bytes) {
                     return true;
                 }
 

@@ -323,7 +323,7 @@ final class HubRelayTest {
         final BlockingQueue<Object> told = new ArrayBlockingQueue<>(1000);
 
         @Override
-        public boolean isReady() {
+        public boolean isReady(long bytes) {
             return true;
         }
 

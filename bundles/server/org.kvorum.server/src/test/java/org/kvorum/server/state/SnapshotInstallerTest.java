@@ -526,7 +526,7 @@ class SnapshotInstallerTest {
             var messages = new CopyOnWriteArrayList<WatchMessage>();
             var stream = hub.open(new WatchSink() {
                 @Override
-                public boolean isReady() {
+                public boolean isReady(long bytes) {
                     return true;
                 }
 
