@@ -108,7 +108,7 @@ final class Watching {
         var text = new StringBuilder("watcher " + number);
         var now = connection;
         if (now != null) {
-            text.append(" at ").append(now.machine.name()).append(now.isReady() ? "" : ", not ready,");
+            text.append(" at ").append(now.machine.name()).append(now.isReady(0) ? "" : ", not ready,");
         }
         wishes.forEach(wish -> text.append(" [watch ")
                 .append(wish.watch)
