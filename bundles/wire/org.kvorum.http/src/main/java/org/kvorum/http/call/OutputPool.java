@@ -50,6 +50,7 @@ public final class OutputPool {
     /** What the accounts hold, each in one of these. Untrusted ones delay nobody: they only have a ceiling. */
     private final AtomicLong prompt = new AtomicLong();
 
+    private final AtomicLong fresh = new AtomicLong();
     private final AtomicLong slow = new AtomicLong();
     private final AtomicLong untrusted = new AtomicLong();
 
@@ -113,11 +114,13 @@ public final class OutputPool {
 
     /** Returns what the trusted connections hold. */
     long used() {
-        return prompt.get() + slow.get();
+        return prompt.get() + fresh.get() + slow.get();
     }
 
     private boolean isOpen(Turns turns) {
-        return used() < bytesMax && slow.get() < turns.slowBytesMax;
+        // New clients may turn out to be slow. One limit for three queues, so that these starve neither of the others.
+        boolean leavesRest = turns.equals(shortMessages) || slow.get() + fresh.get() < newClients.slowBytesMax;
+        return used() < bytesMax && slow.get() < turns.slowBytesMax && leavesRest;
     }
 
     /** Returns the connection that has waited longest, of those that may continue. */
@@ -383,15 +386,16 @@ public final class OutputPool {
                 return;
             }
             // Until it is empty, because the client of a long message shows only later how fast it is.
-            if (counter.equals(prompt)
-                    && (client.hasBacklog()
-                            || change > SHORT_BYTES
-                            || (change > SMALL_BYTES && (isNew || client.isSlow())))) {
+            boolean mayBeSlow =
+                    client.hasBacklog() || change > SHORT_BYTES || (change > SMALL_BYTES && client.isSlow());
+            if (mayBeSlow && (counter.equals(prompt) || counter.equals(fresh))) {
                 moveTo(slow);
+            } else if (isNew && change > SMALL_BYTES && counter.equals(prompt)) {
+                moveTo(fresh);
             }
             held += change;
             counter.addAndGet(change);
-            if (held == 0 && counter.equals(slow)) {
+            if (held == 0 && (counter.equals(slow) || counter.equals(fresh))) {
                 counter = prompt;
                 // A socket takes the first messages of any client.
                 isNew &= waits;

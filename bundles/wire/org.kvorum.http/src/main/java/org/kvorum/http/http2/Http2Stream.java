@@ -39,7 +39,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     private static final int LONG_REQUEST_BYTES = 8 * 1024;
 
     /** After so many messages, a stream lets the other connections of its event loop have their turns. */
-    private static final int TURN_MESSAGES = 16;
+    private static final int TURN_MESSAGES = 64;
 
     final int id;
     final RequestHead head;
@@ -159,7 +159,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     public void request(int count) {
         boolean inTurn =
                 connection.isReading() || (connection.context().executor().inEventLoop() && delivering);
-        if (inTurn && ++requests % TURN_MESSAGES != 0) {
+        if (inTurn && (++requests % TURN_MESSAGES != 0 || !canHoldWindow())) {
             requested += count;
             deliver();
         } else {
@@ -168,6 +168,11 @@ final class Http2Stream implements CallTransport, WebExchange {
                 deliver();
             });
         }
+    }
+
+    /** A pause must not make the stream fail for lack of memory. */
+    private boolean canHoldWindow() {
+        return memory().use(connection.streamWindowBytes) && memory().use(-connection.streamWindowBytes);
     }
 
     @Override

@@ -141,6 +141,31 @@ final class OutputPoolTest {
     }
 
     @Test
+    void aStreamOfNewClientsStarvesNoLongResponse() {
+        var known = new Client(PROMPT);
+        known.request(20_000);
+        tick();
+        var crowd = new ArrayDeque<Client>();
+        Runnable arrive = () -> {
+            crowd.add(new Client(PROMPT));
+            crowd.getLast().request(60_000);
+        };
+        for (int i = 0; i < 100; i++) {
+            arrive.run();
+        }
+        var list = known.request(200_000);
+
+        for (int i = 0; i < 200; i++) {
+            arrive.run();
+            crowd.getFirst().channel.runPendingTasks();
+            crowd.removeFirst().read();
+        }
+        known.channel.runPendingTasks();
+
+        assertThat(list.reserved).isCompleted();
+    }
+
+    @Test
     void aLongResponseDoesNotWaitForSlowWatchers() {
         for (int i = 0; i < 100; i++) {
             var watcher = new Client(1);

@@ -25,6 +25,7 @@ import org.kvorum.http.call.ServerErrors;
 final class StreamTurnsTest {
     private static final int MESSAGES = 2_000;
 
+    private final MemoryBudget.Pool pool = new MemoryBudget.Pool(4 << 20);
     private final List<Long> received = new ArrayList<>();
 
     /** For each message, how many more were delivered before a task that was added then. */
@@ -35,8 +36,22 @@ final class StreamTurnsTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void otherTasksWaitForFewMessagesAndAllArriveInOrder(long seed) throws Exception {
+        flood(seed);
+
+        assertThat(delays).hasSize(MESSAGES).allMatch(delay -> delay <= 64);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void noneIsRefusedIfThereIsNoMemoryToHoldThem(long seed) throws Exception {
+        pool.take(pool.bytesMax() - 12_000, pool.bytesMax());
+
+        flood(seed);
+    }
+
+    private void flood(long seed) throws Exception {
         var random = new Random(seed);
-        var memory = new ConnectionMemory(new MemoryBudget.Pool(4 << 20), new ServerErrors(""), () -> 0);
+        var memory = new ConnectionMemory(pool, new ServerErrors(""), () -> 0);
         var client = new Client(
                 Receiver::new,
                 _ -> {
@@ -58,7 +73,6 @@ final class StreamTurnsTest {
         assertThat(received)
                 .isEqualTo(IntStream.range(0, MESSAGES).asLongStream().boxed().toList());
         assertThat(ended).isTrue();
-        assertThat(delays).hasSize(MESSAGES).allMatch(delay -> delay <= 16);
         client.channel.finishAndReleaseAll();
     }
 
