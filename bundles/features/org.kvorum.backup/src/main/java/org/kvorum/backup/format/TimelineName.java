@@ -33,7 +33,7 @@ public record TimelineName(
                     Timeline.Origin.valueOf(field.get(1).toUpperCase(Locale.ROOT)),
                     field.get(3),
                     ObjectNames.hex(field.get(2)),
-                    field.size() == 4 ? -1 : Long.parseLong(field.get(4)));
+                    field.size() == 4 ? -1 : ObjectNames.number(field.get(4)));
         });
     }
 
