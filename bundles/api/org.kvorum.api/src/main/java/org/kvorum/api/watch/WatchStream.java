@@ -18,7 +18,7 @@ public interface WatchStream extends AutoCloseable {
     /** Requests one progress message. It is sent only if every watcher of the stream has caught up. */
     void requestProgress();
 
-    /** Must be called when the sink is ready again, after {@link WatchSink#isReady()} returned {@code false}. */
+    /** Must be called when the sink is ready again, after {@link WatchSink#isReady} returned {@code false}. */
     void ready();
 
     /** Removes all watchers. The sink may receive messages until the hub's loop has executed this call. */
