@@ -114,6 +114,10 @@ final class Database {
             var value = record.value();
             if (record.bucket().equals(Bucket.KEY) && value != null) {
                 revision = Math.max(revision, record.key().longAt(0));
+                if (value.isEmpty()) {
+                    // It only marks a bumped revision.
+                    continue;
+                }
                 var pair = Translation.kv(value);
                 if (record.key().length() == REVISION_KEY_BYTES) {
                     keys.put(pair.key(), pair);

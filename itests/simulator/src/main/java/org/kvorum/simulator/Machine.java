@@ -88,6 +88,7 @@ final class Machine {
             "batchBytes",
             "usage",
             "publish",
+            "holdHistory",
             "unpublishedBytes",
             "isCompactingIndex",
             "writtenRevision");

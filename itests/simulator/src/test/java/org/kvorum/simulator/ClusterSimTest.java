@@ -177,6 +177,19 @@ final class ClusterSimTest {
         assertThat(missing).isEmpty();
     }
 
+    /** Its database has a record that marks the bumped revision, and that is no key. */
+    @Test
+    @Tag("full")
+    void aBackupOfAForcedClusterHasItsKeys() {
+        var forced = faults(Fault.LONG_READER)
+                .and(Scenario.DISASTER, Scenario.Disaster.FORCE_NEW_CLUSTER)
+                .and(Scenario.ASKS, Map.of(Scenario.Ask.PUT, 1));
+        for (long seed = 1; seed <= 6; seed++) {
+            var report = Run.of(forced.of(seed), Sabotage.NONE, false);
+            assertThat(report.violations()).as("%s", report.scenario()).isEmpty();
+        }
+    }
+
     @Test
     void changeOfARoleRefusesNoReadThatWaits() {
         var slow = faults(Fault.DELAY)
