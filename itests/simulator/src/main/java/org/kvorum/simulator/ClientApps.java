@@ -37,7 +37,13 @@ final class ClientApps {
      * With these faults, members are replaced: their addresses change, and one may end a watch with a permanent error.
      */
     static final Set<Fault> MEMBER_FAULTS = EnumSet.of(
-            Fault.MEMBERSHIP, Fault.RESIZE, Fault.EMPTY_DISK, Fault.WRONG_BYTES, Fault.WRONG_FILE, Fault.WRONG_PAGE);
+            Fault.MEMBERSHIP,
+            Fault.RESIZE,
+            Fault.CUT_CATCH_UP,
+            Fault.EMPTY_DISK,
+            Fault.WRONG_BYTES,
+            Fault.WRONG_FILE,
+            Fault.WRONG_PAGE);
 
     /** The holder of a lock in a lost cluster learns that within this time. */
     private static final Duration TTL_MAX = Duration.ofSeconds(10);
