@@ -34,7 +34,8 @@ public final class MemberProcess implements AutoCloseable {
 
     private static final String JAVA_OPTIONS = System.getProperty("kvorum.java.opts", ShortLived.JAVA_OPTIONS);
 
-    private static final String FAIL_POINTS_DIRECTORY = "failpoints-plugin";
+    /** The plugins directory that {@link #failPointsFlag} creates. */
+    public static final String FAIL_POINTS_DIRECTORY = "failpoints-plugin";
 
     private final Path directory;
     private Path program = program();

@@ -42,9 +42,14 @@ final class Chaos {
         long end = clock.now() + duration.toNanos();
         progress.accept("seed " + seed + ", members' logs and data in " + directory);
         var network = new Network();
+        boolean oneEngine = flags.stream().anyMatch(flag -> flag.startsWith("--storage-engine="));
+        if (flags.contains("--storage-engine=rocksdb")) {
+            var jar = directory.resolve(MemberProcess.FAIL_POINTS_DIRECTORY).resolve("rocksdb.jar");
+            var _ = MemberProcess.install("parts/org.kvorum.storage.rocksdb", jar);
+        }
         var all = Stream.concat(flags.stream(), Stream.of(MemberProcess.failPointsFlag(directory)))
                 .toArray(String[]::new);
-        try (var cluster = MemberProcess.isEtcd()
+        try (var cluster = MemberProcess.isEtcd() || oneEngine
                 ? KvorumCluster.startOver(network, directory, members, all)
                 : KvorumCluster.startWithEngine("xodus", network, directory, members, all)) {
             var rounds = new Rounds(cluster, directory, random, LoadClient.Pace.SMALL_VALUES, progress);

@@ -32,6 +32,9 @@ final class ChaosCommand extends LongRun {
     @Option(names = "--flags", paramLabel = "FLAGS", description = "Of the members. Default: ${DEFAULT-VALUE}.")
     String flags = String.join(" ", Chaos.FLAGS);
 
+    @Option(names = "--engine", description = "Of all members. By default, the last has xodus, and the others bbolt.")
+    String engine = "";
+
     /** Runs the command; the exit status is 0 if no round failed. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new ChaosCommand()).execute(arguments));
@@ -41,7 +44,8 @@ final class ChaosCommand extends LongRun {
     void run(Path directory) throws Exception {
         System.setProperty("kvorum.secure", String.valueOf(tls || peerTls));
         System.setProperty("kvorum.secure.proxy", String.valueOf(peerTls));
-        new Chaos(directory, seed, Duration.ofSeconds(round), List.of(flags.split(" +")), System.out::println)
+        var all = engine.isEmpty() ? flags : flags + " --storage-engine=" + engine;
+        new Chaos(directory, seed, Duration.ofSeconds(round), List.of(all.split(" +")), System.out::println)
                 .run(members, Duration.ofMillis((long) (minutes * 60_000)));
     }
 }

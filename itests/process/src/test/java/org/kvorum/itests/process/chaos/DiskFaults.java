@@ -83,12 +83,16 @@ final class DiskFaults {
 
     private void corruptionStoreNow(ClusterMember member) throws InterruptedException {
         if (member.unit().more().contains("--storage-engine=xodus")) {
-            // The test knows only bbolt's file.
+            // Its files have garbage, in which nothing would find a flipped bit.
             return;
         }
         long found = findings(member);
         member.process().freeze();
-        member.corruptionStore(LoadClient.PREFIX.toStringUtf8());
+        if (member.unit().more().contains("--storage-engine=rocksdb")) {
+            member.corruptTable();
+        } else {
+            member.corruptionStore(LoadClient.PREFIX.toStringUtf8());
+        }
         if (random.nextBoolean()) {
             member.process().thaw();
             for (int i = 0; i < LOOKS_MAX && findings(member) == found; i++) {

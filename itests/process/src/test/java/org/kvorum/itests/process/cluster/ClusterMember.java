@@ -114,6 +114,19 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
+    /** Flips a bit in the largest table file of {@code rocksdb}, if there is one yet. */
+    public void corruptTable() {
+        try (var files = Files.walk(unit.dataDirectory().resolve("member/kvorum"))) {
+            var largest = files.filter(file -> file.toString().endsWith(".sst"))
+                    .max(Comparator.comparingLong(file -> file.toFile().length()));
+            if (largest.isPresent()) {
+                flip(largest.get(), Files.size(largest.get()) / 4);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Flips a bit in the last segment of the member's log, in a record that every start reads. */
     public void corruptionLog() {
         try (var files = Files.list(unit.dataDirectory().resolve("member/wal"))) {
