@@ -40,6 +40,14 @@ record Corruption(
         if (now == null || after == null || !kind.isInOneBlock()) {
             return now;
         }
+        int metaBytes = 2 * Database.PAGE_BYTES;
+        if (file.equals(Database.FILE)
+                && start() < metaBytes
+                && metaBytes <= now.length
+                && Bytes.wrap(now).slice(0, metaBytes).equals(after.slice(0, metaBytes))) {
+            // Nothing was committed since, but a commit that failed may have reused the pages of the lost meta page.
+            return before.toByteArray();
+        }
         int from = start() / Database.PAGE_BYTES * Database.PAGE_BYTES;
         int to = Math.min(before.length(), from + Database.PAGE_BYTES);
         if (to <= now.length && Bytes.wrap(now).slice(from, to).equals(after.slice(from, to))) {
