@@ -57,6 +57,9 @@ import org.kvorum.spi.web.WebPages;
 import org.kvorum.spi.web.WebResponse;
 
 final class HttpEdgeTest {
+    private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+            + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
+
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private EdgeFixture fixture = new EdgeFixture();
@@ -552,6 +555,7 @@ final class HttpEdgeTest {
             -,    -,                         localhost:1,   null,                     -,           false
             -,    -,                         other.example, http://other.example,     -,           false
             -,    -,                         1.2.example,   http://1.2.example,       -,           false
+            -,    -,                         proxy.example, https://proxy.example,    same-origin, true
             host-whitelist, own.example,     own.example,   http://own.example,       -,           true
             host-whitelist, localhost,       localhost:1,   https://other.example,    -,           false
             cors, *,                         localhost:1,   https://other.example,    cross-site,  true
@@ -572,23 +576,35 @@ final class HttpEdgeTest {
             fixture.close();
             fixture = new EdgeFixture(new FakeMember(), Map.of(flag, value));
         }
-        var headers = " HTTP/1.1\r\nHost: " + host + "\r\n" + (origin == null ? "" : "Origin: " + origin + "\r\n")
+        var headers = " HTTP/1.1\r\nUser-Agent: Mozilla/5.0\r\nHost: " + host + "\r\n"
+                + (origin == null ? "" : "Origin: " + origin + "\r\n")
                 + (site == null ? "" : "Sec-Fetch-Site: " + site + "\r\n");
         var requests = Map.of(
                 "POST /v3/kv/range" + headers + "Content-Length: 14\r\n\r\n{\"key\":\"YQ==\"}", 200,
                 "OPTIONS /v3/kv/put" + headers + "\r\n", 200,
                 "GET /version" + headers + "\r\n", 200,
-                "GET /v3/watch" + headers + "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-                                + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n",
-                        101);
+                "GET /v3/watch" + headers + UPGRADE, 101);
 
         for (var request : requests.entrySet()) {
-            try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
-                say(socket, request.getKey());
-                assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
-                        .as(request.getKey())
-                        .isEqualTo("HTTP/1.1 " + (served ? request.getValue() : 403));
-            }
+            assertStatus(request.getKey(), served ? request.getValue() : 403);
+        }
+    }
+
+    /** Python's websocket-client sends such an origin. A script in Firefox can give a POST any user agent. */
+    @Test
+    void servesAWebSocketLibraryUnderAnyHostName() throws Exception {
+        var headers = " HTTP/1.1\r\nHost: etcd.example:2379\r\nOrigin: http://etcd.example:2379\r\n";
+
+        assertStatus("GET /v3/watch" + headers + UPGRADE, 101);
+        assertStatus("POST /v3/kv/range" + headers + "Content-Length: 0\r\n\r\n", 403);
+    }
+
+    private void assertStatus(String request, int status) throws Exception {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
+            say(socket, request);
+            assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                    .as(request)
+                    .isEqualTo("HTTP/1.1 " + status);
         }
     }
 

@@ -25,7 +25,7 @@ record AccessRules(List<String> origins, List<String> hosts) {
             allow(exchange, "*");
         } else if (names(origin)) {
             allow(exchange, origin);
-        } else if (!origin.isEmpty() && (!isOwn(exchange, origin) || mayBeRebound(exchange))) {
+        } else if (!origin.isEmpty() && (!isOwn(exchange, origin) || mayBeRebound(exchange, origin))) {
             // Leaving out the headers would hide only the response, and not even that of a WebSocket.
             exchange.text(403, "A web page may send requests only if --cors lists its origin, with the port.\n");
             return true;
@@ -48,15 +48,22 @@ record AccessRules(List<String> origins, List<String> hosts) {
         return site == null ? origin.endsWith("://" + exchange.host()) : site.equals("same-origin");
     }
 
-    /** Any site can point its own name at loopback (DNS rebinding), but it has no certificate for the member. */
-    private boolean mayBeRebound(HttpExchange exchange) {
+    /**
+     * Any site can point its own name at the member (DNS rebinding), but it has no certificate for it. The client's
+     * address proves nothing: to a container, even a browser on the same machine is remote.
+     */
+    private boolean mayBeRebound(HttpExchange exchange, String origin) {
         var host = HostPort.hostOf(exchange.host());
         boolean trusted = host.equals("localhost")
                 || host.endsWith(".localhost")
                 || NetUtil.isValidIpV4Address(host)
                 || NetUtil.isValidIpV6Address(host)
                 || hosts.contains(host);
-        return !trusted && exchange.isLocal() && exchange.session().isEmpty();
+        // WebSocket libraries send an origin too. A page can change the user agent only for other requests.
+        boolean library = exchange.wantsWebSocket()
+                && !Objects.requireNonNullElse(exchange.requestHeader("User-Agent"), "")
+                        .startsWith("Mozilla/");
+        return !trusted && !library && !origin.startsWith("https:");
     }
 
     /** Responds to a request that names an unknown host. Returns whether it has responded. */
