@@ -12,6 +12,7 @@ import org.slf4j.event.LoggingEvent;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LoggingEventAware;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** An SLF4J logger. */
 final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware {
@@ -55,12 +56,20 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
         return outer.substring(parent + 1).replace('.', '/') + ".java";
     }
 
+    /** Builds the event at every level, because it may still get the marker of a fatal error. */
+    @Override
+    public LoggingEventBuilder atError() {
+        return makeLoggingEventBuilder(Level.ERROR);
+    }
+
     @Override
     public void log(LoggingEvent event) {
         var level = LogLevel.of(event.getLevel());
         var markers = event.getMarkers();
         if (markers != null && markers.stream().anyMatch(LineLogger::fatal)) {
             level = LogLevel.FATAL;
+        } else if (level == LogLevel.ERROR && !isErrorEnabled()) {
+            return;
         }
         var pairs = event.getKeyValuePairs();
         var message = text(event.getMessage(), event.getArgumentArray());
