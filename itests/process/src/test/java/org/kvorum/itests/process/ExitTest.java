@@ -105,8 +105,18 @@ class ExitTest {
     }
 
     @Test
-    void memberThatCannotJoinExitsWithOne() throws Exception {
+    void crashOfTheJvmIsLogged() throws Exception {
+        variables.merge("KVORUM_JAVA_OPTS", " -XX:-CreateCoredumpOnCrash", String::concat);
+        start(List.of(), member(), READY);
+
+        assertThat(stop(child(), "SEGV")).endsWith("status 1");
+        assertThat(log()).containsPattern("(?m)^\\{\"level\":\"fatal\",.*\"msg\":\"the JVM has crashed\",.*}$");
+    }
+
+    @Test
+    void memberThatCannotJoinExitsWithOneAndSaysSoAtAnyLogLevel() throws Exception {
         var flags = member();
+        flags.add("--log-level=fatal");
         flags.add("--initial-cluster=default=" + url(1) + ",absent=" + url(2));
         flags.add("--initial-cluster-state=existing");
         start(List.of(), flags, "\"level\":\"fatal\"");

@@ -201,8 +201,8 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Waits for a condition. Fails with the log after the timeout, or as soon as the process has ended. */
     public void await(Await polling, String what, Callable<Boolean> condition) {
-        Callable<String> failure = () -> "no " + what + " by " + (isAlive() ? "a live" : "an ended") + " process; "
-                + logFile() + ":\n" + String.join("\n", log());
+        Callable<String> failure =
+                () -> "no " + what + " by " + process + "; " + logFile() + ":\n" + String.join("\n", log());
         polling.until(failure, () -> {
             boolean alive = isAlive();
             boolean holds = condition.call();
