@@ -44,6 +44,7 @@ public final class ForcedCluster {
     private final Disk disk;
     private final Path copy;
     private final MemberInfo own;
+    private boolean begun;
 
     public ForcedCluster(MemberParts parts, ServerSettings options, long memberId) {
         this.parts = parts;
@@ -74,6 +75,7 @@ public final class ForcedCluster {
                 Offline.sync(disk, copy);
                 var files = new ForcedFile(disk, options);
                 files.begin();
+                begun = true;
                 last.write(disk, options.ownDirectory());
                 disk.rename(copy, options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index())));
                 disk.syncDirectory(options.snapDirectory());
@@ -97,7 +99,8 @@ public final class ForcedCluster {
         } catch (IOException | StorageException e) {
             var refusal = new StartException(
                     "cannot use --force-new-cluster, which makes a copy of the database in " + copy + ": "
-                            + (e instanceof IOException failure ? FileFailure.text(failure) : e.getMessage()),
+                            + (e instanceof IOException failure ? FileFailure.text(failure) : e.getMessage())
+                            + (begun ? "; the next start completes it, even without the flag" : ""),
                     e);
             try {
                 disk.delete(copy);
