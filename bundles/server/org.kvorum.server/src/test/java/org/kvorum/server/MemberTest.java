@@ -377,6 +377,17 @@ class MemberTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"memory", "xodus"})
+    void aReceivedDatabaseWithoutALogStartsNoEmptyCluster(String engine) throws Exception {
+        var snap = Files.createDirectories(directory.resolve("data/member/snap"));
+        Files.createFile(snap.resolve("000000000000002a.snap.db"));
+
+        assertThatThrownBy(() -> start(engine))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("up to log index 42, but there is no write-ahead log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "xodus"})
     void aFailedStartReleasesTheDirectoryForTheNextOne(String engine) throws Exception {
         var threads = loops();
         var initialMembers = settings.get("initial-cluster");

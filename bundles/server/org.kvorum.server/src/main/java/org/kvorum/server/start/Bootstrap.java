@@ -227,12 +227,13 @@ public final class Bootstrap {
         var before = files.stores().paths();
         var newest = files.stores().openNewest();
         var backend = openBackend(newest.store(), files.stores(), before);
-        if (backend.consistentIndex() != 0) {
+        // Until an engine has copied a received database, that file is the state.
+        long stored = Math.max(backend.consistentIndex(), files.received().newestIndex());
+        if (stored != 0) {
             throw new StartException(
                     Corruption.Part.LOG,
                     "data directory " + options.dataDirectory() + " contains a database of the " + engine.name()
-                            + " engine up to log index " + backend.consistentIndex()
-                            + ", but there is no write-ahead log in "
+                            + " engine up to log index " + stored + ", but there is no write-ahead log in "
                             + options.wal().walDirectory(),
                     "correct --wal-dir, restore the WAL, or move the data directory elsewhere to start empty");
         }

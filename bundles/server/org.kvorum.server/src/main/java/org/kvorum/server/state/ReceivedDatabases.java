@@ -27,7 +27,7 @@ public final class ReceivedDatabases {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDatabases.class);
 
     private static final String SUFFIX = ".snap.db";
-    private static final int NAME_LENGTH = 16 + SUFFIX.length();
+    private static final int INDEX_DIGITS = 16;
     private static final long RECORDS_A_LINE = 1_000_000;
     private static final Bytes STORAGE_VERSION = Bytes.utf8("storageVersion");
 
@@ -186,6 +186,15 @@ public final class ReceivedDatabases {
         }
     }
 
+    /** Returns the log index of the newest file; 0 if there is none. */
+    public long newestIndex() throws IOException {
+        return disk.list(directory).stream()
+                .filter(ReceivedDatabases::isName)
+                .mapToLong(name -> HexFormat.fromHexDigitsToLong(name, 0, INDEX_DIGITS))
+                .max()
+                .orElse(0);
+    }
+
     private Path path(long index) {
         return directory.resolve(name(index));
     }
@@ -197,7 +206,9 @@ public final class ReceivedDatabases {
 
     /** Returns whether the name is that of a received database. */
     static boolean isName(String name) {
-        return name.length() == NAME_LENGTH && name.endsWith(SUFFIX);
+        return name.length() == INDEX_DIGITS + SUFFIX.length()
+                && name.endsWith(SUFFIX)
+                && name.chars().limit(INDEX_DIGITS).allMatch(HexFormat::isHexDigit);
     }
 
     /** Writes records to the store, and the consistent index last, because it marks the store as complete. */
