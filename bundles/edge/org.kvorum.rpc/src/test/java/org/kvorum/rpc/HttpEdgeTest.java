@@ -599,6 +599,15 @@ final class HttpEdgeTest {
         assertStatus("POST /v3/kv/range" + headers + "Content-Length: 0\r\n\r\n", 403);
     }
 
+    /** A page with TLS may submit a form to a URL without, but can open no such WebSocket. */
+    @Test
+    void takesAnOriginWithTlsAsProofOnlyForAWebSocket() throws Exception {
+        var headers = " HTTP/1.1\r\nHost: a.example\r\nOrigin: https://a.example\r\nUser-Agent: Mozilla/5.0\r\n";
+
+        assertStatus("GET /v3/watch" + headers + UPGRADE, 101);
+        assertStatus("POST /v3/kv/range" + headers + "Content-Length: 0\r\n\r\n", 403);
+    }
+
     private void assertStatus(String request, int status) throws Exception {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
             say(socket, request);

@@ -59,11 +59,13 @@ record AccessRules(List<String> origins, List<String> hosts) {
                 || NetUtil.isValidIpV4Address(host)
                 || NetUtil.isValidIpV6Address(host)
                 || hosts.contains(host);
-        // WebSocket libraries send an origin too. A page can change the user agent only for other requests.
-        boolean library = exchange.wantsWebSocket()
-                && !Objects.requireNonNullElse(exchange.requestHeader("User-Agent"), "")
-                        .startsWith("Mozilla/");
-        return !trusted && !library && !origin.startsWith("https:");
+        // A browser sends that header only over TLS, which may end at a proxy.
+        if (trusted || exchange.session().isPresent() || exchange.requestHeader("Sec-Fetch-Site") != null) {
+            return false;
+        }
+        // WebSocket libraries send an origin too. For a WebSocket, a page can neither set the user agent nor leave TLS.
+        var agent = Objects.requireNonNullElse(exchange.requestHeader("User-Agent"), "");
+        return !exchange.wantsWebSocket() || (agent.startsWith("Mozilla/") && !origin.startsWith("https:"));
     }
 
     /** Responds to a request that names an unknown host. Returns whether it has responded. */
