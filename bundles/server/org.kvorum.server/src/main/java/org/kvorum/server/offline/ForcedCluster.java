@@ -44,7 +44,6 @@ public final class ForcedCluster {
     private final Disk disk;
     private final Path copy;
     private final MemberInfo own;
-    private boolean begun;
 
     public ForcedCluster(MemberParts parts, ServerSettings options, long memberId) {
         this.parts = parts;
@@ -75,7 +74,6 @@ public final class ForcedCluster {
                 Offline.sync(disk, copy);
                 var files = new ForcedFile(disk, options);
                 files.begin();
-                begun = true;
                 last.write(disk, options.ownDirectory());
                 disk.rename(copy, options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index())));
                 disk.syncDirectory(options.snapDirectory());
@@ -97,17 +95,17 @@ public final class ForcedCluster {
         try {
             step.run();
         } catch (IOException | StorageException e) {
-            var refusal = new StartException(
-                    "cannot use --force-new-cluster, which makes a copy of the database in " + copy + ": "
-                            + (e instanceof IOException failure ? FileFailure.text(failure) : e.getMessage())
-                            + (begun ? "; the next start completes it, even without the flag" : ""),
-                    e);
+            var text = "cannot use --force-new-cluster, which makes a copy of the database in " + copy + ": "
+                    + (e instanceof IOException failure ? FileFailure.text(failure) : e.getMessage());
             try {
+                if (new ForcedFile(disk, options).isUnfinished()) {
+                    text += "; the next start completes it, even without the flag";
+                }
                 disk.delete(copy);
-            } catch (IOException kept) {
-                refusal.addSuppressed(kept);
+            } catch (IOException later) {
+                e.addSuppressed(later);
             }
-            throw refusal;
+            throw new StartException(text, e);
         }
     }
 

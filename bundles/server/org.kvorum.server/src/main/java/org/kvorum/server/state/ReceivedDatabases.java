@@ -186,13 +186,16 @@ public final class ReceivedDatabases {
         }
     }
 
-    /** Returns the log index of the newest file; 0 if there is none. */
+    /**
+     * Returns the log index of the newest file; 0 if there is none. Ignores links, which another user may have made.
+     */
     public long newestIndex() throws IOException {
-        return disk.list(directory).stream()
-                .filter(ReceivedDatabases::isName)
-                .mapToLong(name -> HexFormat.fromHexDigitsToLong(name, 0, INDEX_DIGITS))
-                .max()
-                .orElse(0);
+        for (var name : disk.list(directory).reversed()) {
+            if (isName(name) && disk.isOnlyName(directory.resolve(name))) {
+                return HexFormat.fromHexDigitsToLong(name, 0, INDEX_DIGITS);
+            }
+        }
+        return 0;
     }
 
     private Path path(long index) {
