@@ -320,8 +320,10 @@ final class HubStream implements WatchStream {
         }
     }
 
+    /** A client resumes after the revision of a notification, so that must not be before the watcher's start. */
     private static boolean hasSeen(Watcher watcher, long revision) {
-        return watcher.state == Watcher.State.SYNCED && watcher.startRevision <= revision;
+        long start = watcher.startRevision == 0 ? watcher.createRevision : watcher.startRevision;
+        return watcher.state == Watcher.State.SYNCED && start <= revision;
     }
 
     private static WatchMessage progressMessage(long watchId, long revision) {

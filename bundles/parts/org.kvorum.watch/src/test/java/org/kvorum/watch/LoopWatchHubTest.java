@@ -673,6 +673,18 @@ final class LoopWatchHubTest {
     }
 
     @Test
+    void notifiesOfNoProgressFromBeforeTheWatcher() {
+        store.put("a", "1").commit();
+        stream.create(new WatchCreate(key("a"), 0, true, false, false, false, 0, false, Caller.process()));
+        come();
+        loop.pass(INTERVAL.multipliedBy(11).dividedBy(10));
+        assertThat(come()).isEmpty();
+        store.publish();
+        loop.pass(INTERVAL.multipliedBy(11).dividedBy(10));
+        assertThat(come()).containsExactly("0@2");
+    }
+
+    @Test
     void splitsLargeMessages() {
         stream.create(new WatchCreate(prefix(""), 0, false, false, false, false, 0, true, Caller.process()));
         stream.create(new WatchCreate(prefix(""), 0, false, false, false, false, 0, false, Caller.process()));
