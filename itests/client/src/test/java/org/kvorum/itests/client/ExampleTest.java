@@ -62,7 +62,8 @@ final class ExampleTest {
         try (var owner = ServerPerTest.builder(endpoints).connect()) {
             var client = owner.namespace("queue/");
             var keys = client.sync();
-            keys.put("settings/pause-millis", 100, NUMBER);
+            // With a shorter pause, the jobs pile up on a busy machine, and take minutes at the end.
+            keys.put("settings/pause-millis", 300, NUMBER);
             for (var name : List.of("a", "b")) {
                 workers.add(ClientJvm.command(List.of(), directory, SOURCE, endpoints, name)
                         .redirectErrorStream(true)

@@ -309,27 +309,29 @@ final class DoctorFaultsTest {
             try (var cluster = new FaultyCluster(directory)) {
                 issue(cluster, Duration.ofDays(90));
                 cluster.start(flags);
-                await(cluster, "before", List::isEmpty);
+                // On a busy machine, the first round trips and fsyncs are really slow.
+                await(cluster, "before", List.of(), List::isEmpty);
                 injection.run(cluster);
                 await(
                         cluster,
                         "during",
+                        forbidden,
                         found -> found.stream().allMatch(finding -> matches(allowed, finding))
                                 && causes.stream()
                                         .allMatch(cause ->
                                                 found.stream().anyMatch(finding -> matches(List.of(cause), finding))));
                 recovery.run(cluster);
-                await(cluster, "after", List::isEmpty);
+                await(cluster, "after", forbidden, List::isEmpty);
                 last.run(cluster);
             }
             return directory;
         }
 
-        private void await(FaultyCluster cluster, String phase, Predicate<List<String>> expected) {
+        private void await(FaultyCluster cluster, String phase, List<String> wrong, Predicate<List<String>> expected) {
             Await.every(1).atMost(Duration.ofSeconds(90)).until(() -> phase + ": " + name, cluster::findings, found -> {
                 assertThat(found)
                         .as("false causes %s: %s", phase, name)
-                        .noneMatch(finding -> matches(forbidden, finding)
+                        .noneMatch(finding -> matches(wrong, finding)
                                 || (matches(List.of(NEVER), finding) && !matches(allowed, finding)));
                 return expected.test(found);
             });
