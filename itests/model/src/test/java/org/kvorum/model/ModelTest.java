@@ -23,12 +23,15 @@ final class ModelTest {
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @ParameterizedTest(name = "initial members {0}, {1} entries")
-    @CsvSource(
-            delimiter = '|',
-            value = {"a | 3", "a, b, c | 2"})
-    void theRulesHold(String initialMembers, int entries) throws Exception {
-        assertThat(check(initialMembers, entries, 0, "none")).contains("No error has been found");
+    @Test
+    void theRulesHold() throws Exception {
+        assertThat(check("a, b, c", 2, 0, "none")).contains("No error has been found");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "kvorum.model.long", matches = "true", disabledReason = "a step of itests/gate")
+    void theRulesHoldWhileTheClusterGrows() throws Exception {
+        assertThat(check("a", 3, 0, "none")).contains("No error has been found");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -44,6 +47,7 @@ final class ModelTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "kvorum.model.long", matches = "true", disabledReason = "a step of itests/gate")
     void aCutWriteHidesNoChange() throws Exception {
         assertThat(checkChanges("none")).contains("No error has been found");
         assertThat(checkChanges("a change commits nothing")).contains("Invariant OneLeaderInATerm is violated");
