@@ -173,9 +173,7 @@ final class Soak {
                 if (rounds.count() <= FAULT_KINDS) {
                     fault(rounds.count() - 1, cluster, rounds);
                 } else if (rounds.count() % ROUNDS_PER_FAULT == 0) {
-                    // A new process uses less, so none starts in the two quarters that are compared.
-                    boolean compared = 4 * (clock.now() - start) / duration.toNanos() % 2 == 1;
-                    fault(random.nextInt(FAULT_KINDS / 2) + (compared ? 0 : FAULT_KINDS / 2), cluster, rounds);
+                    fault(kindIn(4 * (clock.now() - start) / duration.toNanos()), cluster, rounds);
                 }
                 MemberProcess.pause(Duration.ofNanos(Math.max(0, end - clock.now())));
             });
@@ -191,6 +189,14 @@ final class Soak {
             }
             resources.plot(plot);
         }
+    }
+
+    /**
+     * A new process uses less, so none starts in the two quarters that are compared. A new WAL grows for half an hour,
+     * so no disk is emptied just before the earlier one.
+     */
+    private int kindIn(long quarter) {
+        return quarter % 2 == 1 ? random.nextInt(3) : random.nextInt(3, quarter == 0 ? FAULT_KINDS - 1 : FAULT_KINDS);
     }
 
     private void fault(int kind, KvorumCluster cluster, Rounds rounds) throws InterruptedException {
