@@ -379,7 +379,8 @@ class MemberTest {
     @ValueSource(strings = {"memory", "xodus"})
     void aReceivedDatabaseWithoutALogStartsNoEmptyCluster(String engine) throws Exception {
         var snap = Files.createDirectories(directory.resolve("data/member/snap"));
-        Files.createFile(snap.resolve("000000000000002a.snap.db"));
+        // as after a backup with cp -al
+        Files.createLink(snap.resolve("000000000000002a.snap.db"), Files.createFile(directory.resolve("copy")));
 
         assertThatThrownBy(() -> start(engine))
                 .isInstanceOf(StartException.class)

@@ -58,6 +58,9 @@ public interface Disk {
      */
     boolean isOnlyName(Path file) throws IOException;
 
+    /** Returns whether the last name of an existing path is a symbolic link. */
+    boolean isSymbolicLink(Path path) throws IOException;
+
     /** Returns how many more bytes this process may write to the disk of a directory; empty if unknown. */
     OptionalLong freeBytes(Path directory);
 

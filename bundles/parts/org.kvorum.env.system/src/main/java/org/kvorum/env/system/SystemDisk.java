@@ -212,6 +212,12 @@ final class SystemDisk implements Disk {
                 && Files.getAttribute(file, "unix:nlink").equals(1);
     }
 
+    @Override
+    public boolean isSymbolicLink(Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .isSymbolicLink();
+    }
+
     /** Does not query a {@code FileStore}, which needs a mount point that some containers do not show. */
     @Override
     public OptionalLong freeBytes(Path directory) {

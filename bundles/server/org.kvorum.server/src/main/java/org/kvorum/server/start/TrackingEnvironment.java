@@ -228,6 +228,11 @@ public final class TrackingEnvironment implements Environment {
         }
 
         @Override
+        public boolean isSymbolicLink(Path path) throws IOException {
+            return disk.isSymbolicLink(path);
+        }
+
+        @Override
         public OptionalLong freeBytes(Path directory) {
             return disk.freeBytes(directory);
         }

@@ -187,11 +187,12 @@ public final class ReceivedDatabases {
     }
 
     /**
-     * Returns the log index of the newest file; 0 if there is none. Ignores links, which another user may have made.
+     * Returns the log index of the newest file; 0 if there is none. Ignores symbolic links, which another user may have
+     * made.
      */
     public long newestIndex() throws IOException {
         for (var name : disk.list(directory).reversed()) {
-            if (isName(name) && disk.isOnlyName(directory.resolve(name))) {
+            if (isName(name) && !disk.isSymbolicLink(directory.resolve(name))) {
                 return HexFormat.fromHexDigitsToLong(name, 0, INDEX_DIGITS);
             }
         }

@@ -395,6 +395,11 @@ public final class MemoryDisk implements Disk {
         return true;
     }
 
+    @Override
+    public boolean isSymbolicLink(Path path) {
+        return false;
+    }
+
     /** Unknown until {@link #setCapacity} is called. */
     @Override
     public synchronized OptionalLong freeBytes(Path directory) {
