@@ -67,6 +67,10 @@ final class HubStream implements WatchStream {
 
     private volatile boolean closed;
     private long nextId;
+
+    /** The revision at which the last watcher was created. */
+    private long createRevision;
+
     private boolean progressOwed;
     private boolean unflushed;
     private long round;
@@ -202,6 +206,7 @@ final class HubStream implements WatchStream {
             var watcher =
                     new Watcher(this, request.watchId() == 0 ? freeId() : request.watchId(), range, request, current);
             watchers.put(watcher.id, watcher);
+            createRevision = current;
             starts.merge(watcher.startRevision, 1, Integer::sum);
             send(new WatchMessage(current, watcher.id, true, false, 0, "", false, List.of(), Bytes.EMPTY));
             hub.admit(watcher, current);
@@ -286,7 +291,10 @@ final class HubStream implements WatchStream {
         if (closed || watchers.isEmpty() || isLagging() || compactedCount > 0 || starts.lastKey() > revision) {
             return;
         }
-        if (isReady()) {
+        if (revision < Math.min(createRevision, hub.currentRevision())) {
+            // The response is also for a watcher that is newer than the request.
+            hub.queueProgress(this);
+        } else if (isReady()) {
             send(progressMessage(NO_WATCHER, revision));
         } else {
             // Respond to all requests until then with one message. Otherwise a client that sends requests but does not

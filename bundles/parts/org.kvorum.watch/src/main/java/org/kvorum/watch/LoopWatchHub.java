@@ -418,8 +418,12 @@ final class LoopWatchHub implements WatchHub {
     }
 
     void progressRequested(HubStream stream) {
-        progressRequests.add(new ProgressRequest(stream, store.revision()));
+        queueProgress(stream);
         answerProgressRequests();
+    }
+
+    void queueProgress(HubStream stream) {
+        progressRequests.add(new ProgressRequest(stream, store.revision()));
     }
 
     /**

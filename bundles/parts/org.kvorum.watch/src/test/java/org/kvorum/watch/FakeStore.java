@@ -84,9 +84,13 @@ final class FakeStore implements KvStore {
     public void publish() {
         commit();
         while (told + 1 < revisions.size()) {
-            told++;
-            listeners.forEach(listener -> listener.changed(told, revisions.get((int) told)));
+            publishOne();
         }
+    }
+
+    void publishOne() {
+        told++;
+        listeners.forEach(listener -> listener.changed(told, revisions.get((int) told)));
     }
 
     /** Creates a revision without notifying the listeners, as when a snapshot is installed. */

@@ -685,6 +685,25 @@ final class LoopWatchHubTest {
     }
 
     @Test
+    void answersNoProgressRequestWithARevisionBeforeALaterWatcher() {
+        stream.create(WatchCreate.of(key("a"), 0, Caller.process()));
+        store.put("b", "1").commit();
+        // more than a stack has room for
+        int requests = 100_000;
+        for (int i = 0; i < requests; i++) {
+            stream.requestProgress();
+        }
+        come();
+        store.put("b", "2").commit();
+        stream.create(WatchCreate.of(key("b"), 0, Caller.process()));
+        assertThat(come()).containsExactly("1@3 created");
+        store.publishOne();
+        assertThat(come()).isEmpty();
+        store.publish();
+        assertThat(come()).hasSize(requests).containsOnly("-1@3");
+    }
+
+    @Test
     void splitsLargeMessages() {
         stream.create(new WatchCreate(prefix(""), 0, false, false, false, false, 0, true, Caller.process()));
         stream.create(new WatchCreate(prefix(""), 0, false, false, false, false, 0, false, Caller.process()));
