@@ -22,6 +22,14 @@ final class ReadProgress {
     /** A prompt client has shorter backlogs, as when a message is larger than its window. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /**
+     * A busy event loop sees late that a client has read. So a backlog must also outlast this many timers in a row.
+     * Between two of them, the loop reads its sockets.
+     */
+    private static final int POLLS = 5;
+
+    private static final long POLL_MILLIS = 15;
+
     /** A client that has read nothing of a backlog for this long is stalled. A slow one stays slow for as long. */
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -31,6 +39,8 @@ final class ReadProgress {
 
     private boolean inStreams;
     private boolean inSocket;
+    private boolean polling;
+    private volatile int pollsLeft;
     private volatile boolean backlog;
     private volatile long backlogNanos;
     private volatile long readNanos;
@@ -64,7 +74,8 @@ final class ReadProgress {
         long now = ticker.nanos();
         if (!backlog) {
             backlogNanos = now;
-        } else if (now - backlogNanos > SLOW_NANOS) {
+            countPolls(POLLS);
+        } else if (isOld(now)) {
             slowUntilNanos = now + STALLED_NANOS;
         }
         if (read || !backlog) {
@@ -73,13 +84,27 @@ final class ReadProgress {
         backlog = waits;
     }
 
+    private void countPolls(int left) {
+        if (!polling && left > 0) {
+            polling = later(POLL_MILLIS, () -> {
+                polling = false;
+                countPolls(backlog ? pollsLeft - 1 : 0);
+            });
+        }
+        pollsLeft = polling ? left : 0;
+    }
+
+    private boolean isOld(long now) {
+        return pollsLeft == 0 && now - backlogNanos > SLOW_NANOS;
+    }
+
     boolean hasBacklog() {
         return backlog;
     }
 
     boolean isSlow() {
         long now = ticker.nanos();
-        return slowUntilNanos - now > 0 || (backlog && now - backlogNanos > SLOW_NANOS);
+        return slowUntilNanos - now > 0 || (backlog && isOld(now));
     }
 
     boolean isStalled() {

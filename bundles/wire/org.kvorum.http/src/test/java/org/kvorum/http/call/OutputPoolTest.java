@@ -140,6 +140,31 @@ final class OutputPoolTest {
         }
     }
 
+    /** The client has updated its window at once, but the loop sees that only after its other work. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aBusyEventLoopMakesNoClientSlow(long seed) {
+        var random = new Random(seed);
+        var prompt = new Client(PROMPT);
+        prompt.request(20_000);
+        tick();
+        for (int i = 0; i < 60; i++) {
+            new Client(1).request(60_000);
+        }
+        ticks(3);
+
+        for (int i = 0; i < 10; i++) {
+            prompt.account.streams(true, true, 0);
+            for (int turns = 1 + random.nextInt(4); turns > 0; turns--) {
+                pass(random.nextInt(1_000));
+                prompt.channel.runPendingTasks();
+                prompt.account.streams(turns > 1, true, 0);
+            }
+            assertThat(prompt.request(20_000).reserved).isDone();
+            tick();
+        }
+    }
+
     @Test
     void aStreamOfNewClientsStarvesNoLongResponse() {
         var known = new Client(PROMPT);
@@ -263,12 +288,20 @@ final class OutputPoolTest {
     }
 
     private void tick() {
-        nanos += TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
-        clients.forEach(client -> client.channel.advanceTimeBy(TICK_MILLIS, TimeUnit.MILLISECONDS));
+        for (int i = 0; i < 4; i++) {
+            pass(TICK_MILLIS / 5);
+            clients.forEach(client -> client.channel.runScheduledPendingTasks());
+        }
+        pass(TICK_MILLIS / 5);
         for (var client : clients) {
             client.channel.runPendingTasks();
             client.read();
         }
+    }
+
+    private void pass(long millis) {
+        nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        clients.forEach(client -> client.channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS));
     }
 
     private record Message(CompletableFuture<Runnable> reserved, int number) {
