@@ -42,6 +42,9 @@ public final class OutputPool {
     /** The share of a connection is this part of what is free, so that the first ones leave memory for the next. */
     private static final int SHARES = 8;
 
+    /** The pool has room for at least this many whole messages of clients that may be slow. */
+    private static final int WHOLE_MESSAGES = 64;
+
     private static final long STALL_CHECK_MILLIS = 1000;
 
     private final long bytesMax;
@@ -259,6 +262,11 @@ public final class OutputPool {
         /** Returns whether a message of any length could be built now, so that nobody needs to know its length. */
         public boolean isPlentiful() {
             return used() < bytesMax / 2 && waiting.get() == 0 && !waits && isWithinShare();
+        }
+
+        /** Returns whether so many bytes are better split, because a few slow clients would fill the pool. */
+        public boolean prefersPieces(long bytes) {
+            return bytes > bytesMax / WHOLE_MESSAGES && (isNew || client.isSlow());
         }
 
         /** Returns whether {@link #reserve} would not wait. Enough for a message that this thread sends right away. */

@@ -38,6 +38,9 @@ public final class PacedMessage {
     private long remaining;
     private boolean splitsParts;
 
+    /** While more than this remains, parts are split however much memory is free. */
+    private long splitsAbove = Long.MAX_VALUE;
+
     /** The encoding of a protocol. */
     @ConsumerType
     public interface Writer {
@@ -97,6 +100,10 @@ public final class PacedMessage {
     /** Like {@link #start}, for a writer that needs no whole fields. While memory is short, long ones are split. */
     public void startSplitting() {
         splitsParts = message.splitsParts();
+        var memory = call.reservations;
+        if (memory != null && memory.prefersPieces(message.partBytesMax())) {
+            splitsAbove = remaining - message.partBytesMax();
+        }
         advance();
     }
 
@@ -126,7 +133,7 @@ public final class PacedMessage {
     /** Runs on the thread that reads, so that no memory is reserved while other messages have their turn. */
     private void reserve() {
         var memory = call.reservations;
-        boolean plentiful = memory == null || memory.isPlentiful();
+        boolean plentiful = memory == null || (memory.isPlentiful() && remaining <= splitsAbove);
         int bytes = splitsParts && !plentiful
                 ? (int) Math.min(remaining, Math.max(SHORT_PIECE_BYTES, message.partBytesMax() / PIECES_PER_PART_MAX))
                 : ResponseBuffers.pieceBytes(message, remaining, plentiful ? ResponseBuffers.BYTES : SHORT_PIECE_BYTES);

@@ -66,6 +66,11 @@ final class Reservations implements ClientCall.ResponseMemory {
         return both;
     }
 
+    /** See {@link OutputPool.Account#prefersPieces}. */
+    boolean prefersPieces(long bytes) {
+        return memory.output().prefersPieces(bytes);
+    }
+
     /** Reserves the memory for a message of this length. */
     CompletableFuture<Runnable> reserveOutput(long bytes) {
         return reserve(memory.output(), bytes * expansion);

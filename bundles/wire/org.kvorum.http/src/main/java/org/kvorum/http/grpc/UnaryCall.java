@@ -101,8 +101,10 @@ final class UnaryCall extends GrpcCall implements UnaryReply {
             return;
         }
         var memory = call.memory();
-        if (response.length() <= WHOLE_BYTES_MAX
-                && (memory == null || memory.output().hasRoom(response.length(), false))) {
+        long length = response.length();
+        var output = memory == null ? null : memory.output();
+        if (length <= WHOLE_BYTES_MAX
+                && (output == null || (output.hasRoom(length, false) && !output.prefersPieces(length)))) {
             sendWhole(response);
         } else if (call.isInProcess()) {
             methods.largeResponses.execute(counted.owner(), () -> sendWhole(response));

@@ -37,6 +37,10 @@ final class SlowClientsTest {
 
     private record Load(ApiMethod method, Message.Builder request, long valueBytes) {}
 
+    private interface Meanwhile {
+        void run() throws Exception;
+    }
+
     @Test
     void nobodyIsRefusedOrDisconnected(@TempDir Path directory) throws IOException {
         var gets = TxnRequest.newBuilder();
@@ -53,8 +57,12 @@ final class SlowClientsTest {
         var operation = new Operation("slow clients", (fixture, unused) -> {
             write(fixture);
             for (var load : loads) {
-                run(fixture, load);
+                run(fixture, load, CLIENTS, () -> useAnotherClient(fixture));
             }
+            // As whole messages, these would fill the pool until the first slow client has finished.
+            fixture.call(ApiMethod.PUT, put(KEY, 1_000_000));
+            var get = new Load(ApiMethod.RANGE, RangeRequest.newBuilder().setKey(KEY), 1_000_000);
+            run(fixture, get, 60, () -> run(fixture, get, 1, () -> {}));
             return "";
         });
         try (var fixture = new Fixture(directory, "bbolt", new Data(Shape.LARGE, 1, 1))) {
@@ -82,15 +90,15 @@ final class SlowClientsTest {
         }
     }
 
-    private static void run(Fixture fixture, Load load) throws Exception {
+    private static void run(Fixture fixture, Load load, int count, Meanwhile meanwhile) throws Exception {
         var request = load.request().build();
-        var asked = new CountDownLatch(CLIENTS);
+        var asked = new CountDownLatch(count);
         var hurry = new CountDownLatch(1);
         try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().factory());
                 var clients = Closer.create()) {
             clients.register(hurry::countDown);
             var readers = new ArrayList<Future<Tally>>();
-            for (int i = 0; i < CLIENTS; i++) {
+            for (int i = 0; i < count; i++) {
                 var client = clients.register(new Grpc(fixture.port(), 0));
                 readers.add(threads.submit(() -> {
                     try {
@@ -108,7 +116,7 @@ final class SlowClientsTest {
                 }));
             }
             asked.await();
-            useAnotherClient(fixture);
+            meanwhile.run();
             hurry.countDown();
             for (var reader : readers) {
                 assertThat(reader.get().valueBytes()).isEqualTo(load.valueBytes());
