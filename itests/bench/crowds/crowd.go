@@ -127,38 +127,3 @@ func (c *crowd) put(client *grpc.ClientConn, key string, bytes int) error {
 	_, err := pb.NewKVClient(client).Put(c.ctx, &pb.PutRequest{Key: []byte(key), Value: make([]byte, bytes)})
 	return err
 }
-
-// probe runs two prompt clients beside the work, and counts their failures. One gets 100 B and 20 kB, and the result is
-// its p99. The other puts 100 kB, and writes the key that the watchers follow.
-func (c *crowd) probe(work func()) time.Duration {
-	clients := c.connect(2, false)
-	var done atomic.Bool
-	var probes sync.WaitGroup
-	repeat := func(pause time.Duration, step func()) {
-		probes.Go(func() {
-			for step(); !done.Load() && c.ctx.Err() == nil; step() {
-				time.Sleep(pause)
-			}
-		})
-	}
-	check := func(err error) {
-		if err != nil && c.ctx.Err() == nil {
-			c.count("prompt client", err)
-		}
-	}
-	var latencies []time.Duration
-	repeat(10*time.Millisecond, func() {
-		began := time.Now()
-		check(c.get(clients[0], []string{"small", "medium"}[len(latencies)%2]))
-		latencies = append(latencies, time.Since(began))
-	})
-	repeat(250*time.Millisecond, func() {
-		check(c.put(clients[1], "written", 100_000))
-		check(c.put(clients[1], "watched", 5_000))
-	})
-	work()
-	done.Store(true)
-	probes.Wait()
-	slices.Sort(latencies)
-	return latencies[len(latencies)*99/100]
-}

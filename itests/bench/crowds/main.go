@@ -22,7 +22,15 @@ const timeLimit = 300 * time.Second
 func main() {
 	selected := flag.String("loads", "", "a regular expression for the names of the loads")
 	delay := flag.Duration("delay", 0, "the delay of each packet")
+	isPrompt := flag.Bool("prompt", false, "internal: run only the prompt clients")
+	tls := flag.Bool("tls", false, "internal: the prompt clients use TLS")
 	flag.Parse()
+	if *isPrompt {
+		if err := prompt(*tls); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	names := regexp.MustCompile(*selected)
 	if *delay > 0 {
 		netem := exec.Command("tc", "qdisc", "add", "dev", "lo", "root", "netem", "limit", "1000000", "delay", delay.String())
@@ -32,8 +40,8 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	fmt.Println("| load | MiB | server | seconds | served | failed | disconnected | p99 of a prompt get, ms | when idle |")
-	fmt.Println("|---|---:|---|---:|---:|---:|---:|---:|---:|")
+	fmt.Println("| load | MiB | server | seconds | served | failed | disconnected | prompt get: p90, ms | p99 | idle p99 |")
+	fmt.Println("|---|---:|---|---:|---:|---:|---:|---:|---:|---:|")
 	for _, each := range loads {
 		for _, program := range flag.Args() {
 			if ctx.Err() == nil && names.MatchString(fmt.Sprint(each.name, " ", each.mib)) {
@@ -65,13 +73,13 @@ func measure(parent context.Context, each load, program string) string {
 	began := time.Now()
 	busy := clients.probe(work)
 	if member.hasExited() {
-		return fmt.Sprintf("exits after %.0f | | | | |", time.Since(began).Seconds())
+		return fmt.Sprintf("exits after %.0f | | | | | |", time.Since(began).Seconds())
 	}
 	failed := 0
 	for reason, count := range clients.failures {
 		log.Printf("%d times: %s", count, reason)
 		failed += count
 	}
-	return fmt.Sprintf("%.0f | %d | %d | %d | %.1f | %.1f", time.Since(began).Seconds(), clients.served, failed,
-		clients.redials.Load(), busy.Seconds()*1000, idle.Seconds()*1000)
+	return fmt.Sprintf("%.0f | %d | %d | %d | %.1f | %.1f | %.1f", time.Since(began).Seconds(), clients.served, failed,
+		clients.redials.Load(), busy.P90.Seconds()*1000, busy.P99.Seconds()*1000, idle.P99.Seconds()*1000)
 }

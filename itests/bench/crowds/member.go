@@ -40,7 +40,7 @@ func start(ctx context.Context, program string, mib int, tls bool, onExit func()
 		url = "https://" + address
 	}
 	logFile := filepath.Join(m.directory, "log")
-	command := exec.Command("sh", "-c", `echo $$ >"$0/cgroup.procs" && exec "$@"`, m.group, program,
+	command := exec.Command("sh", "-c", `echo $$ >"$0/cgroup.procs" && exec nice -n -19 "$@"`, m.group, program,
 		"--data-dir", filepath.Join(m.directory, "data"), "--unsafe-no-fsync", "--log-outputs", logFile,
 		"--listen-client-urls", url, "--advertise-client-urls", url, fmt.Sprint("--auto-tls=", tls))
 	if err := command.Start(); err != nil {
