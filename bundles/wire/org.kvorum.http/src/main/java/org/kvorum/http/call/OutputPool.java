@@ -264,9 +264,12 @@ public final class OutputPool {
             return used() < bytesMax / 2 && waiting.get() == 0 && !waits && isWithinShare();
         }
 
-        /** Returns whether so many bytes are better split, because a few slow clients would fill the pool. */
+        /**
+         * Returns whether so many bytes are better split, because a few slow clients would fill the pool. Not in an
+         * idle one: a whole message outlasts any compaction.
+         */
         public boolean prefersPieces(long bytes) {
-            return bytes > bytesMax / WHOLE_MESSAGES && (isNew || client.isSlow());
+            return bytes > bytesMax / WHOLE_MESSAGES && used() > bytesMax / 8 && (isNew || client.isSlow());
         }
 
         /** Returns whether {@link #reserve} would not wait. Enough for a message that this thread sends right away. */
