@@ -46,7 +46,8 @@ record PeerHistory(State state, long behind, long committed) {
         // Under load, a member is always a little behind. So the target does not move.
         long target = behind == 0 ? commit : Math.min(commit, committed);
         if (shorter.lastIndex() < Math.max(mine.firstIndex(), theirs.firstIndex())) {
-            return new PeerHistory(State.UNKNOWN, shorter.memberId(), target);
+            // A former leader may have more uncommitted entries than a digest holds. The new one lacks nothing then.
+            return new PeerHistory(State.UNKNOWN, shorter.lastIndex() < commit ? shorter.memberId() : 0, target);
         }
         return shorter.lastIndex() < target ? new PeerHistory(State.BEHIND, shorter.memberId(), target) : ACCEPTED;
     }

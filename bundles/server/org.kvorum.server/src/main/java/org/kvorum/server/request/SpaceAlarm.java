@@ -4,6 +4,7 @@ package org.kvorum.server.request;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.kvorum.api.member.ClusterHealth;
+import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.StartException;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.server.apply.Quota;
@@ -23,6 +24,13 @@ final class SpaceAlarm {
     private final Proposer proposer;
     private final Supplier<ClusterHealth> health;
     private final AtomicBoolean warnedAsLearner = new AtomicBoolean();
+
+    /** Whether the etcd members can form a quorum on their own. */
+    enum Quorum {
+        ETCD,
+        UNKNOWN,
+        NEEDS_KVORUM
+    }
 
     SpaceAlarm(
             MemberRuntime runtime,
@@ -61,24 +69,35 @@ final class SpaceAlarm {
             return true;
         }
         if (!quota.heap().hasSpace()) {
-            var cluster =
-                    new ClusterHealth(state.membership().members(), health.get().reports());
-            int etcd = 0;
-            int unknown = 0;
-            for (long id : cluster.voters()) {
-                var report = cluster.reports().get(id);
-                unknown += id != memberId && report == null ? 1 : 0;
-                etcd += report != null && !report.isMeasured() ? 1 : 0;
-            }
-            if (cluster.quorum() <= etcd) {
+            var quorum = quorumOf(
+                    new ClusterHealth(state.membership().members(), health.get().reports()), memberId);
+            if (quorum == Quorum.ETCD) {
                 runtime.fail(new StartException("stopping, so that the etcd members can continue: "
                         + quota.heap().shortage()));
             }
-            if (cluster.quorum() <= etcd + unknown) {
+            if (quorum == Quorum.UNKNOWN) {
                 return false;
             }
         }
         LOG.atWarn().addKeyValue("reason", quota.shortage()).log("database space exceeded; raising the NOSPACE alarm");
         return true;
+    }
+
+    static Quorum quorumOf(ClusterHealth cluster, long memberId) {
+        int etcd = 0;
+        int unknown = 0;
+        for (long id : cluster.voters()) {
+            var report = cluster.reports().get(id);
+            if (id != memberId && (report == null || !report.isMeasured())) {
+                // One that cannot lead is stuck, or only votes while it repairs itself.
+                boolean works = report != null && report.priority() != MemberStatus.CANNOT_LEAD;
+                etcd += works ? 1 : 0;
+                unknown += works ? 0 : 1;
+            }
+        }
+        if (cluster.quorum() <= etcd) {
+            return Quorum.ETCD;
+        }
+        return cluster.quorum() <= etcd + unknown ? Quorum.UNKNOWN : Quorum.NEEDS_KVORUM;
     }
 }

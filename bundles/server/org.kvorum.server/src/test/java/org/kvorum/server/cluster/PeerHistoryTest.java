@@ -13,7 +13,10 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
 import org.kvorum.server.cluster.PeerHistory.State;
 
-/** Member 1 compares with member 2. Each letter is a committed entry, and each dot a compacted one. */
+/**
+ * Member 1 compares with member 2. Each letter is an entry, and each dot a compacted one. From the first question mark
+ * on, the entries are not committed, and the digest begins after the last one.
+ */
 final class PeerHistoryTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -29,6 +32,8 @@ final class PeerHistoryTest {
             ab/..cd abcd/.....f  | UNKNOWN  | 1
             ab/..cd ...d/..cde   | ACCEPTED | 0
             abc/axc              | DIVERGED | 0
+            ab/..??ef            | UNKNOWN  | 0
+            ab/...?ef            | UNKNOWN  | 1
             abc/axc abc/abc      | ACCEPTED | 0
             abc/abc abc/ax       | DIVERGED | 0
             """)
@@ -65,9 +70,10 @@ final class PeerHistoryTest {
     }
 
     private static LogDigest log(long member, String text) {
-        var entries = IntStream.range(text.lastIndexOf('.') + 1, text.length())
+        var entries = IntStream.range(Math.max(text.lastIndexOf('.'), text.lastIndexOf('?')) + 1, text.length())
                 .mapToObj(at -> Entry.normal(2, at + 1L, Bytes.utf8(text.substring(at, at + 1))))
                 .toList();
-        return text.equals("etcd") ? LogDigest.NONE : LogDigest.of(7, member, text.length(), entries);
+        int commit = text.contains("?") ? text.indexOf('?') : text.length();
+        return text.equals("etcd") ? LogDigest.NONE : LogDigest.of(7, member, commit, entries);
     }
 }
