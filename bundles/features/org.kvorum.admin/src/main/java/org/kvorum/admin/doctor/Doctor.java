@@ -125,6 +125,8 @@ public final class Doctor implements AutoCloseable {
         if (!observations(visits).stream().allMatch(Observation::hasLeader) && !members.awaitStop(TRANSFER)) {
             visit(observations(visits).stream().map(Observation::endpoint).toList(), visits);
         }
+        // A member that was busy or behind may name others only now.
+        visit(unvisited(visits), visits);
 
         var facts = new ClusterObservations(
                 observations(visits),
