@@ -28,8 +28,9 @@ final class SpaceAlarmTest {
     void onlyWorkingEtcdMembersCanContinueWithoutThisOne(String voters, SpaceAlarm.Quorum expected) {
         var members = new ArrayList<MemberInfo>();
         var reports = new HashMap<Long, MemberHealth>();
-        for (char kind : voters.toCharArray()) {
-            long id = members.size() + 1L;
+        for (int i = 0; i < voters.length(); i++) {
+            char kind = voters.charAt(i);
+            long id = i + 1L;
             members.add(new MemberInfo(id, "m" + id, List.of(), List.of(), false));
             if (kind == 'e' || kind == 'r') {
                 long priority = kind == 'e' ? MemberStatus.DEFAULT_PRIORITY : MemberStatus.CANNOT_LEAD;

@@ -205,7 +205,9 @@ final class UnsentMessagesTest {
                 .max(Comparator.comparingLong(sample -> sample.liveBytes() - sample.countedBytes() / 4 * 5))
                 .orElseThrow();
         var summary = (worst.liveBytes() - idle) / 1024 + " KiB live, " + worst.countedBytes() / 1024 + " KiB counted";
-        assertThat(worst.liveBytes() - idle).as(summary).isLessThan(worst.countedBytes() / 4 * 5 + SLACK_BYTES);
+        assertThat(worst.liveBytes() - idle)
+                .as("%s; idle: %d; %s", summary, idle, samples)
+                .isLessThan(worst.countedBytes() / 4 * 5 + SLACK_BYTES);
         return summary + ", at most " + (peak(samples) >> 10) + " KiB";
     }
 
