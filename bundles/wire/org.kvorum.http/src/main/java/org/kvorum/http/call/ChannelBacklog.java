@@ -2,6 +2,7 @@
 package org.kvorum.http.call;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelProgressiveFuture;
@@ -9,10 +10,12 @@ import io.netty.channel.ChannelProgressiveFutureListener;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultMessageSizeEstimator;
 import io.netty.channel.MessageSizeEstimator;
+import io.netty.channel.WriteBufferWaterMark;
 
 /**
  * Charges a connection for each buffer until its socket has taken it, with any protocol. It is the handler next to the
- * socket, so it sees what TLS has made of the output. Event loop only.
+ * socket, so it sees what TLS has made of the output. While the socket is full, the channel takes no more than the
+ * connection's share, because short messages wait for nothing else. Event loop only.
  */
 final class ChannelBacklog extends ChannelOutboundHandlerAdapter {
     private static final MessageSizeEstimator.Handle CONTENT = DefaultMessageSizeEstimator.DEFAULT.newHandle();
@@ -29,20 +32,24 @@ final class ChannelBacklog extends ChannelOutboundHandlerAdapter {
 
     private static final int ROUNDED_BYTES_MAX = 1 << 20;
 
+    private final ChannelConfig config;
+    private final WriteBufferWaterMark usualLimit;
     private final OutputPool.Account output;
     private int buffers;
 
     /** Whether a flush has left buffers in the channel. */
     private boolean backlog;
 
-    private ChannelBacklog(OutputPool.Account output) {
+    private ChannelBacklog(ChannelConfig config, OutputPool.Account output) {
+        this.config = config;
+        this.usualLimit = config.getWriteBufferWaterMark();
         this.output = output;
     }
 
     /** Begins to count. Call it before the first write. */
     static void install(Channel channel, OutputPool.Account output) {
         channel.config().setMessageSizeEstimator(WITH_OBJECTS);
-        channel.pipeline().addFirst(new ChannelBacklog(output));
+        channel.pipeline().addFirst(new ChannelBacklog(channel.config(), output));
     }
 
     /** Returns the direct memory of a buffer. The channel copies any other content to such a buffer. */
@@ -67,6 +74,8 @@ final class ChannelBacklog extends ChannelOutboundHandlerAdapter {
         if (buffers > 0) {
             backlog = true;
             output.socket(true, false);
+            int high = (int) Math.min(usualLimit.high(), output.share());
+            config.setWriteBufferWaterMark(new WriteBufferWaterMark(high / 4, high));
         }
     }
 
@@ -78,6 +87,9 @@ final class ChannelBacklog extends ChannelOutboundHandlerAdapter {
     private void read() {
         if (backlog) {
             backlog = buffers > 0;
+            if (!backlog) {
+                config.setWriteBufferWaterMark(usualLimit);
+            }
             output.socket(backlog, true);
         }
     }

@@ -143,7 +143,6 @@ final class ReadProgress {
     /** Closes the connection if it is stalled, also according to the system. Event loop only. */
     void disconnectIfStalled(long unreadBytes) {
         if (connection != null
-                && inSocket
                 && TimeUnit.MILLISECONDS.toNanos(millisSinceSent.applyAsLong(connection)) < STALLED_NANOS) {
             return;
         }

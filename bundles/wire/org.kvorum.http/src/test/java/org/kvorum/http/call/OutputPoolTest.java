@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Generated clients in virtual time. In each tick, a client reads some bytes. */
 final class OutputPoolTest {
@@ -221,11 +222,15 @@ final class OutputPoolTest {
         assertThat(waiting.reserved).isCompleted();
     }
 
-    @Test
-    void aClientThatReadsFromALargeSocketBufferIsNotStalled() {
+    /** The socket buffer may also hold a whole window, whose update comes only when much of that has arrived. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientThatReadsFromALargeSocketBufferIsNotStalled(boolean waitsForWindow) {
         var slow = new Client(FROZEN);
         slow.millisSinceSent = 300;
         slow.request(POOL_BYTES);
+        slow.account.streams(waitsForWindow, false, 0);
+        slow.account.socket(!waitsForWindow, false);
         new Client(PROMPT).request(MIB);
         ticks(3 * STALL_TICKS);
         assertThat(slow.channel.isOpen()).isTrue();

@@ -76,6 +76,39 @@ final class WaitingReadsTest {
         assertThat(pool.used()).isZero();
     }
 
+    /** Short messages reserve nothing, so the channel must not take more of them than the connection's share. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void streamsOfShortMessagesLeaveMemoryForAPromptClient(int seed) throws Exception {
+        var random = new Random(seed);
+        var clients = new ArrayList<Client>();
+        for (int i = 20 + random.nextInt(40); i > 0; i--) {
+            clients.add(client(true));
+            open(clients.getLast(), 1, Map.of());
+        }
+        var message = Bytes.wrap(new byte[1 + random.nextInt(1 << random.nextInt(5, 11))]);
+        for (int round = 0; round < 300; round++) {
+            for (int i = 0; i < clients.size(); i++) {
+                var client = clients.get(i);
+                if (reads.get(i).call.isReady()) {
+                    reads.get(i).call.send(Bytes.EMPTY, message);
+                }
+                client.socketBytes += random.nextInt(4);
+                client.channel.runPendingTasks();
+            }
+        }
+
+        assertThat(clients).allMatch(client -> client.channel.isOpen());
+        assertThat(memory.account().output().hasRoom(20_000, false)).isTrue();
+        for (var client : clients) {
+            client.socketBytes = Long.MAX_VALUE;
+            client.channel.flush();
+            client.channel.runPendingTasks();
+        }
+        assertThat(memory.responseBytes()).isZero();
+        clients.forEach(client -> client.channel.finishAndReleaseAll());
+    }
+
     @Test
     void aReadWaitsNeitherForOtherClientsNorForAStream() throws Exception {
         fillWithSlowClients();
