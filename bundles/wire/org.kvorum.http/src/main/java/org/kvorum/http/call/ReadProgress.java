@@ -33,6 +33,9 @@ final class ReadProgress {
     /** A client that has read nothing of a backlog for this long is stalled. A slow one stays slow for as long. */
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The system may send a window for this long. A limit, because it also sends the replies to pings. */
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     private final @Nullable Channel connection;
     private final Ticker ticker;
     private final ToLongFunction<Channel> millisSinceSent;
@@ -143,6 +146,7 @@ final class ReadProgress {
     /** Closes the connection if it is stalled, also according to the system. Event loop only. */
     void disconnectIfStalled(long unreadBytes) {
         if (connection != null
+                && (inSocket || ticker.nanos() - readNanos < WINDOW_NANOS)
                 && TimeUnit.MILLISECONDS.toNanos(millisSinceSent.applyAsLong(connection)) < STALLED_NANOS) {
             return;
         }

@@ -242,6 +242,20 @@ final class OutputPoolTest {
     }
 
     @Test
+    void aClientThatOpensNoWindowIsStalledAlthoughItPings() {
+        var frozen = new Client(FROZEN);
+        frozen.millisSinceSent = 300;
+        frozen.request(POOL_BYTES);
+        frozen.account.streams(true, false, 0);
+        frozen.account.socket(false, false);
+        var waiting = new Client(PROMPT).request(MIB);
+
+        ticks(13 * STALL_TICKS);
+
+        assertThat(waiting.reserved).isCompleted();
+    }
+
+    @Test
     void manySmallStalledClientsBlockNobodyForLong() {
         var frozen = Stream.generate(() -> new Client(FROZEN)).limit(1_400).toList();
         frozen.forEach(client -> client.request(3_000));
