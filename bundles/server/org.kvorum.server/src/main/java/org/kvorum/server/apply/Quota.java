@@ -42,10 +42,34 @@ public record Quota(
 
     private static final long SMALL_BYTES = 4096;
 
+    /** The limit that is reached. The sizes change at any time, so a reaction must not read them again. */
+    public enum Limit {
+        NONE,
+        HEAP,
+        DISK
+    }
+
     /** Returns whether there is space for the command. */
     public boolean admits(Command command) {
+        return reachedBy(command) == Limit.NONE;
+    }
+
+    /** Returns the limit that leaves no space for the command. */
+    public Limit reachedBy(Command command) {
         long cost = cost(command);
-        return cost == 0 || (hasSpace(cost) && (heap.hasSpace() || enablesCompaction(command, cost)));
+        if (cost == 0) {
+            return Limit.NONE;
+        }
+        var limit = reached(cost);
+        return limit == Limit.HEAP && hasSpace(cost) && enablesCompaction(command, cost) ? Limit.NONE : limit;
+    }
+
+    /** Returns the limit that leaves no space for this {@link #cost}; the heap if both are reached. */
+    public Limit reached(long cost) {
+        if (!heap.hasSpace()) {
+            return Limit.HEAP;
+        }
+        return hasSpace(cost) ? Limit.NONE : Limit.DISK;
     }
 
     /**
@@ -61,8 +85,8 @@ public record Quota(
     }
 
     /** Returns a message for operators: which limit is reached, and how to continue. */
-    public String shortage() {
-        return heap.hasSpace()
+    public String shortage(Limit reached) {
+        return reached == Limit.DISK
                 ? "the database has reached --quota-backend-bytes=" + bytesMax.getAsLong()
                         + "; compact and defragment it, or raise the quota, then disarm the alarm"
                 : heap.shortage() + ", or delete keys and compact, or delete roles; then disarm the alarm";
@@ -70,7 +94,7 @@ public record Quota(
 
     /** Returns whether both limits leave space for this {@link #cost}. */
     public boolean fits(long cost) {
-        return hasSpace(cost) && heap.hasSpace();
+        return reached(cost) == Limit.NONE;
     }
 
     private boolean hasSpace(long cost) {

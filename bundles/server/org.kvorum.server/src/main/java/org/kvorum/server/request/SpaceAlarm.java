@@ -49,13 +49,14 @@ final class SpaceAlarm {
 
     /** A learner's quota is no reason to stop the voters. Its engine may need more space for the same data. */
     void raise(boolean learner) {
-        if (learner && quota.heap().hasSpace()) {
+        var reached = quota.reached(0);
+        if (learner && reached == Quota.Limit.DISK) {
             if (!warnedAsLearner.getAndSet(true)) {
                 LOG.atWarn()
-                        .addKeyValue("reason", quota.shortage())
+                        .addKeyValue("reason", quota.shortage(reached))
                         .log("this learner exceeds its quota; raise it before the promotion, or writes will stop");
             }
-        } else if (reportShortage()) {
+        } else if (reached != Quota.Limit.NONE && reportShortage(reached)) {
             proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
         }
     }
@@ -64,11 +65,11 @@ final class SpaceAlarm {
      * Returns whether to raise the alarm. Logs the reason once for each alarm, because clients get only etcd's error
      * message. Our heap is no limit for a quorum of etcd members, so this member then stops instead.
      */
-    boolean reportShortage() {
+    boolean reportShortage(Quota.Limit reached) {
         if (state.alarms().isActive(AlarmRequest.NOSPACE)) {
             return true;
         }
-        if (!quota.heap().hasSpace()) {
+        if (reached == Quota.Limit.HEAP) {
             var quorum = quorumOf(
                     new ClusterHealth(state.membership().members(), health.get().reports()), memberId);
             if (quorum == Quorum.ETCD) {
@@ -79,7 +80,9 @@ final class SpaceAlarm {
                 return false;
             }
         }
-        LOG.atWarn().addKeyValue("reason", quota.shortage()).log("database space exceeded; raising the NOSPACE alarm");
+        LOG.atWarn()
+                .addKeyValue("reason", quota.shortage(reached))
+                .log("database space exceeded; raising the NOSPACE alarm");
         return true;
     }
 

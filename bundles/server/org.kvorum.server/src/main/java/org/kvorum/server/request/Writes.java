@@ -108,8 +108,9 @@ public final class Writes {
     }
 
     private CompletableFuture<ApplyResult> proposeOrRaiseAlarm(Command command, Caller caller) {
-        if (!quota.admits(command)) {
-            if (!alarm.reportShortage()) {
+        var reached = quota.reachedBy(command);
+        if (reached != Quota.Limit.NONE) {
+            if (!alarm.reportShortage(reached)) {
                 return RequestException.failed(ErrorCode.NO_SPACE);
             }
             // Respond only after the alarm is active, so that the client can see it.

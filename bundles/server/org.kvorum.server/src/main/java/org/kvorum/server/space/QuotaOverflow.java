@@ -65,16 +65,12 @@ public final class QuotaOverflow {
     }
 
     /**
-     * Reacts to a committed write that has exceeded the quota. Calls {@code alarm} unless the space can be freed. If
+     * Reacts to a committed write that has exceeded the quota. Calls {@code decide} when it has freed what it can. If
      * the member cannot catch up, the next write calls this again.
      */
-    public void applied(Runnable alarm) {
+    public void applied(Runnable decide) {
         if (!isRunning()) {
-            var _ = freeSpace(0).thenRun(() -> {
-                if (!quota.fits(0)) {
-                    alarm.run();
-                }
-            });
+            var _ = freeSpace(0).thenRun(decide);
         }
     }
 
