@@ -273,9 +273,20 @@ public final class MemberProcess implements AutoCloseable {
         }
     }
 
-    /** Pauses the process, like SIGSTOP. */
+    /**
+     * Pauses the process, like SIGSTOP. On a busy machine, its threads run on until one of them takes the signal, so
+     * this waits for that where the system shows it.
+     */
     public void freeze() {
+        var status = Path.of("/proc", Long.toString(pid()), "status");
         signal("STOP");
+        Await.every(1)
+                .ignoring(IOException.class::isInstance)
+                .until(
+                        "the pause",
+                        () -> !Files.exists(status)
+                                || Files.readString(status, StandardCharsets.ISO_8859_1)
+                                        .contains("(stopped)"));
     }
 
     /** Continues a paused process, like SIGCONT. */
