@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The whole build with all its tests, as .ci/run does it on any machine.
+# The whole build with its tests, as .ci/run does it on any machine.
 name: Test
 
 on:

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the simulation detects every mutant. */
 @Tag("full")
+@Tag("gate")
 final class MutantTest {
     /**
      * A change of the product changes the runs of all seeds. The mixture of a mutant finds it with at least every third

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shallow part of {@code simulate --operator}. */
 @Tag("full")
+@Tag("gate")
 final class OperatorSearchTest {
     private final Search search = new OperatorSearch();
 

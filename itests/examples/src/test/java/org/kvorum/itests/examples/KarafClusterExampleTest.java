@@ -24,6 +24,7 @@ import java.util.jar.JarFile;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -38,6 +39,7 @@ import org.kvorum.itests.support.Program;
  */
 @EnabledOnOs(OS.LINUX)
 @Needs(Program.PS)
+@Tag("gate")
 final class KarafClusterExampleTest {
     private static final int ROUNDS = Integer.getInteger("kvorum.rounds", 0);
     private static final String ELECTION = "etc/org.kvorum.leader-job.cfg";

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.kvorum.simulator.OperatorSearch;
  * not depend on timing. Without a colon, they are observed.
  */
 @Needs(Program.ETCD)
+@Tag("gate")
 class OperatorOracleTest {
     private static final List<String> SAMPLE = List.of(
             "bootstrap grown,lead m2,late m1,empty m1,wait 8: m2 m3",

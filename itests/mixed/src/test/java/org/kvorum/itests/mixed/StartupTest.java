@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.kvorum.tls.TestCertificates;
  * kubeadm: {@code --initial-cluster} of m1 lists only m1.
  */
 @Needs(Program.ETCD)
+@Tag("gate")
 class StartupTest {
     private static final List<String> ALL = List.of("m1", "m2", "m3");
 

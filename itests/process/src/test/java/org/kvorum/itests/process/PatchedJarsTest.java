@@ -27,6 +27,7 @@ import org.kvorum.itests.support.ShellClient;
 
 /** A member serves with the jars that an operator has put into a copy of the distribution, or names the wrong one. */
 @Tag("full")
+@Tag("gate")
 class PatchedJarsTest {
     @TempDir
     private Path directory;

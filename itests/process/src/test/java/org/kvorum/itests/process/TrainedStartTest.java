@@ -26,6 +26,7 @@ import org.kvorum.client.KvorumClient;
 
 /** Starts members with the ahead-of-time cache that the build of the distribution has trained. */
 @Tag("full")
+@Tag("gate")
 class TrainedStartTest {
     @TempDir
     private Path directory;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * streamed arrives completely. {@link Search} has the cases.
  */
 @Tag("full")
+@Tag("gate")
 @Execution(ExecutionMode.SAME_THREAD)
 @Order(2) // it takes minutes on one thread
 final class BoundedMemoryTest {

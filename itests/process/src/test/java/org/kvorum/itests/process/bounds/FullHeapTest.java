@@ -35,6 +35,7 @@ import org.kvorum.proto.etcdserverpb.TxnRequest;
  * {@code -Dkvorum.cases=REGEX} selects other cases.
  */
 @Tag("full")
+@Tag("gate")
 @Order(4) // it takes a minute on one thread
 final class FullHeapTest {
     private static final String CASES = System.getProperty("kvorum.cases", "bbolt/short/prefix|512/bbolt/keys/530000");

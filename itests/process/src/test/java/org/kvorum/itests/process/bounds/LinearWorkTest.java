@@ -18,6 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Four times the data takes a member at most about four times the steps. {@link Search} has the cases. */
 @Tag("full")
+@Tag("gate")
 @Order(4) // it takes a minute on one thread
 final class LinearWorkTest {
     private static final List<String> SAMPLE = List.of(

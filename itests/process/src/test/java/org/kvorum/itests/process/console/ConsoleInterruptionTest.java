@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.kvorum.itests.support.Program;
 @Needs(Program.CHROMIUM)
 @Order(3) // it takes a minute on one thread
 @SuppressWarnings("NullAway.Init")
+@Tag("gate")
 final class ConsoleInterruptionTest {
     private final int port = FreePorts.of(1)[0];
     private final List<AutoCloseable> started = new ArrayList<>();
