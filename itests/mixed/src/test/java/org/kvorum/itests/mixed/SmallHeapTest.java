@@ -50,6 +50,7 @@ class SmallHeapTest {
             write(leader, 10);
             Waiting.until(first + " stops", () -> leader.admin().put("small") && first.isAlive(), alive -> !alive);
             assertThat(first.logged("so that the etcd members can continue")).isPositive();
+            assertThat(first.logged("raising the NOSPACE alarm")).isZero();
             cluster.replaceProgram(first, Kind.ETCD);
 
             // It exceeds the budget, and later the heap.

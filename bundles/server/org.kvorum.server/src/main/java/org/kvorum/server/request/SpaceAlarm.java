@@ -76,7 +76,7 @@ final class SpaceAlarm {
                 runtime.fail(new StartException("stopping, so that the etcd members can continue: "
                         + quota.heap().shortage()));
             }
-            if (quorum == Quorum.UNKNOWN) {
+            if (quorum != Quorum.NEEDS_KVORUM) {
                 return false;
             }
         }
